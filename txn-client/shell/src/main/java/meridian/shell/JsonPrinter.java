@@ -63,8 +63,9 @@ public final class JsonPrinter implements RowPrinter {
         switch (column.kind()) {
           case NUMBER ->
               NO_NUMBERS.contains(cell) ? json.writeString(cell) : json.writeNumber(cell);
-          case TRUTH -> json.writeBoolean(Boolean.parseBoolean(cell));
-          case JSON -> json.writeRawValue(cell);
+          case TRUTH -> json.writeBoolean(cell.equals("t") || Boolean.parseBoolean(cell));
+          // Within its strings, JSON has no line breaks.
+          case JSON -> json.writeRawValue(cell.replace('\n', ' ').replace('\r', ' '));
           case TEXT, BYTES -> json.writeString(cell);
         };
   }

@@ -24,7 +24,7 @@ final class SqlBenchCommand extends SuiteCommand {
     PrintWriter err = spec.commandLine().getErr();
     List<SqlBench.Row> rows;
     try (Progress progress = Progress.onStandardError(err)) {
-      rows = new SqlBench(err, progress).run();
+      rows = new SqlBench(progress).run();
     } catch (SQLException | ShellError failure) {
       return fail(failure, ExitCode.UNAVAILABLE);
     }

@@ -1,7 +1,6 @@
 package meridian.bench.suite;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,12 +45,10 @@ public final class SqlBench {
   /// The median latencies of an SQL operation and of its key-value equivalent.
   public record Row(String comparison, double sqlMillis, double clientMillis, double ratio) {}
 
-  private final PrintWriter out;
   private final Progress progress;
   private final List<Row> table = new ArrayList<>();
 
-  public SqlBench(PrintWriter out, Progress progress) {
-    this.out = out;
+  public SqlBench(Progress progress) {
     this.progress = progress;
   }
 
@@ -165,7 +162,7 @@ public final class SqlBench {
         compare(
             "`.import` of 10,000 " + name + " rows : the same keys by `Batch`",
             IMPORTS,
-            number -> new CsvTableImporter(sql, out, false, false).run(file, name + number),
+            number -> CsvTableImporter.load(kv, file, name + number),
             number -> {
               for (int from = 0; from < ROWS; from += ROWS_PER_BATCH) {
                 var batch = new Batch();

@@ -27,7 +27,11 @@ record CsvColumnMapping(
     var ignored = new ArrayList<String>();
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
-      Optional<ColumnDefinition> column = table.columnNamed(name);
+      Optional<ColumnDefinition> column =
+          table.visibleColumns().stream()
+              .filter(one -> one.name().equals(name))
+              .findFirst()
+              .or(() -> table.columnNamed(name));
       if (column.isEmpty() || isGenerated(column.get())) {
         (column.isEmpty() ? unknown : ignored).add(RowPrinter.escapeControls(name));
       } else if (columns.contains(column.get())) {
@@ -38,7 +42,7 @@ record CsvColumnMapping(
         positions.add(i);
       }
     }
-    boolean isComplete = columns.containsAll(writable(table.columns()));
+    boolean isComplete = columns.containsAll(writable(table.visibleColumns()));
     if (!unknown.isEmpty() && !isComplete) {
       throw new ShellError(
           ExitCode.FAILED,

@@ -3,21 +3,26 @@ package meridian.shell.sql;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.backup.csv.CsvReader;
 import meridian.backup.csv.MalformedCsvException;
+import meridian.client.Database;
+import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
 import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
-import meridian.sql.SqlSession;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.snapshot.SchemaPrinter;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 import meridian.terminal.StatusLine;
 
 /// Imports a CSV file into a table, either in one transaction or in pieces of a few thousand rows.
@@ -25,8 +30,8 @@ import meridian.terminal.StatusLine;
 public final class CsvTableImporter {
   private static final long REPORT_NANOS = 1_000_000_000L;
 
-  private final Connection connection;
-  private final SqlSession session;
+  private final ShellSession sql;
+  private final LoadTransaction transaction;
   private final PrintWriter err;
   private final ImportOptions options;
   private final boolean isInPieces;
@@ -40,27 +45,52 @@ public final class CsvTableImporter {
   private long reported;
 
   /// The insert statement, column mapping and value formats of an import.
-  private record Target(BulkInsert insert, CsvColumnMapping header, CsvValueNormalizer notations) {}
+  private record Target(
+      BulkInsert insert,
+      CsvColumnMapping header,
+      CsvValueNormalizer notations,
+      List<FieldConverter> converters) {
+    Target(ShellSession sql, String table, CsvColumnMapping header, CsvValueNormalizer notations) {
+      this(
+          new BulkInsert(
+              sql,
+              header.columns().stream()
+                  .map(column -> Token.quoted(column.name()))
+                  .collect(Collectors.joining(", ", table + " (", ")"))),
+          header,
+          notations,
+          header.columns().stream().map(FieldConverter::new).toList());
+    }
 
-  /// Creates an importer that commits in pieces.
-  ///
-  /// @param skipsBadRows whether an invalid row is reported and skipped instead of ending the
-  ///   import
-  public CsvTableImporter(
-      Connection connection, PrintWriter err, boolean skipsBadRows, boolean isForPeople)
-      throws SQLException {
-    this(connection, err, ImportOptions.of(skipsBadRows), true, isForPeople);
+    List<Optional<byte[]>> values(CsvReader.Row row) {
+      if (row.problem().isPresent()) {
+        throw new SqlError("22P04", row.problem().get());
+      }
+      List<Optional<String>> fields = notations.fields(row);
+      return IntStream.range(0, fields.size())
+          .mapToObj(i -> fields.get(i).flatMap(converters.get(i)::convert))
+          .map(field -> field.map(text -> text.getBytes(StandardCharsets.UTF_8)))
+          .toList();
+    }
+  }
+
+  /// Imports a file into a table of the default database, in pieces and without messages.
+  public static void load(Database store, Path file, String table) {
+    ShellSession sql = ShellSession.open(ShellSession.Login.anonymous(store), _ -> {});
+    try (var _ = sql.session()) {
+      var silent = new PrintWriter(Writer.nullWriter());
+      new CsvTableImporter(sql, silent, ImportOptions.of(false), true, false).run(file, table);
+    }
   }
 
   CsvTableImporter(
-      Connection connection,
+      ShellSession sql,
       PrintWriter err,
       ImportOptions options,
       boolean isInPieces,
-      boolean isForPeople)
-      throws SQLException {
-    this.connection = connection;
-    this.session = connection.unwrap(SqlSession.class);
+      boolean isForPeople) {
+    this.sql = sql;
+    this.transaction = new LoadTransaction(sql);
     this.err = err;
     this.options = options;
     this.isInPieces = isInPieces;
@@ -68,16 +98,17 @@ public final class CsvTableImporter {
   }
 
   /// @return a human-readable summary
-  public String run(Path file, String tableName) throws SQLException {
-    if (session.timeLeft().isPresent() || !connection.getAutoCommit()) {
+  String run(Path file, String tableName) {
+    if (sql.isInTransaction()) {
       throw new ShellError(
           ExitCode.USAGE, "an import runs its own transactions: COMMIT or ROLLBACK first");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      TableDefinition table = MetaCommands.table(session.catalog(), tableName);
+      BoundCatalog catalog = sql.catalog();
+      TableDefinition table = MetaCommands.table(catalog, tableName);
       try (var csv =
           new CsvReader(in, options.csv(), names -> CsvColumnMapping.fits(names, file, table))) {
-        return run(csv, file, table);
+        return run(csv, file, table, catalog.printer().name(table));
       }
     } catch (MalformedCsvException e) {
       throw new ShellError(
@@ -86,9 +117,9 @@ public final class CsvTableImporter {
               + (imported == 0 ? "" : "\nhint: the first " + imported + " rows are imported"));
     } catch (IOException e) {
       throw new ShellError(ExitCode.IO, "cannot read " + file + ": " + SqlShell.reason(e));
-    } catch (SQLException e) {
+    } catch (SqlError | MeridianException e) {
       if (imported == 0) {
-        throw isInPieces ? e : AtomicLoad.withRemedy(e);
+        throw !isInPieces && e instanceof SqlError error ? AtomicLoad.withRemedy(error) : e;
       }
       SqlErrorReport trouble = SqlErrorReport.of(e);
       throw new ShellError(
@@ -103,8 +134,8 @@ public final class CsvTableImporter {
     }
   }
 
-  private String run(CsvReader csv, Path file, TableDefinition table)
-      throws IOException, SQLException {
+  private String run(CsvReader csv, Path file, TableDefinition table, String sqlName)
+      throws IOException {
     if (csv.header().isEmpty()) {
       throw new ShellError(ExitCode.FAILED, file + " is empty");
     }
@@ -114,8 +145,8 @@ public final class CsvTableImporter {
       err.println(
           "notice: %s has no writable column '%s': it is skipped".formatted(table.name(), name));
     }
-    var progress = new ImportProgress(session, table, file, options);
-    if (progress.restartIf(() -> isEmpty(table))) {
+    var progress = new ImportProgress(transaction, table, file, options);
+    if (progress.restartIf(() -> sql.value("SELECT 1 FROM " + sqlName + " LIMIT 1").isEmpty())) {
       err.println("notice: " + table.name() + " is empty: the import starts at the first row");
     }
     progress.refuseChangedFile();
@@ -126,34 +157,32 @@ public final class CsvTableImporter {
     var notations = new CsvValueNormalizer(header, batch, csv.separator(), options, err);
     long done = progress.rowsDone();
     reportResumption(done);
-    try (var insert = new BulkInsert(connection, table.name(), header.columns())) {
-      var target = new Target(insert, header, notations);
-      var all = new AtomicLoad<CsvReader.Row>();
-      boolean warnsOfEmpty = csv.isHeaderQuoted();
-      for (; !batch.isEmpty(); batch = nextBatch(csv)) {
-        int skipped = (int) Math.min(done, batch.size());
-        done -= skipped;
-        List<CsvReader.Row> rows = batch.subList(skipped, batch.size());
-        warnsOfEmpty = warnsOfEmpty && !reportEmptyText(rows);
-        if (isInPieces) {
-          insert(target, rows, progress);
-          report();
-        } else {
-          for (CsvReader.Row row : withValues(header, rows)) {
-            all.add(row, BulkInsert.chars(row.fields()));
-          }
+    var target = new Target(sql, sqlName, header, notations);
+    var all = new AtomicLoad<CsvReader.Row>();
+    boolean warnsOfEmpty = csv.isHeaderQuoted();
+    for (; !batch.isEmpty(); batch = nextBatch(csv)) {
+      int skipped = (int) Math.min(done, batch.size());
+      done -= skipped;
+      List<CsvReader.Row> rows = batch.subList(skipped, batch.size());
+      warnsOfEmpty = warnsOfEmpty && !reportEmptyText(rows);
+      if (isInPieces) {
+        insert(target, rows, progress);
+        report();
+      } else {
+        for (CsvReader.Row row : withValues(header, rows)) {
+          all.add(row, chars(row));
         }
       }
-      csv.totalNotice().ifPresent(err::println);
-      if (isInPieces) {
-        // Set this flag first, so that an error from `finish` tells the user not to import the file
-        // again. `finish` may delete the progress record and still fail, in which case another
-        // import would start at the first row.
-        isFullyImported = true;
-        progress.finish();
-      } else {
-        insertAtomically(target, all, progress);
-      }
+    }
+    csv.totalNotice().ifPresent(err::println);
+    if (isInPieces) {
+      // Set this flag first, so that an error from `finish` tells the user not to import the file
+      // again. `finish` may delete the progress record and still fail, in which case another
+      // import would start at the first row.
+      isFullyImported = true;
+      progress.finish();
+    } else {
+      insertAtomically(target, all, progress);
     }
     return "%d rows imported%s, %d per second"
         .formatted(imported, bad == 0 ? "" : ", " + bad + " left out", perSecond());
@@ -163,7 +192,7 @@ public final class CsvTableImporter {
   /// imported. If the user added an option after an error, those rows may have been parsed
   /// incorrectly.
   private void checkOptions(ImportProgress progress, Path file, TableDefinition table)
-      throws IOException, SQLException {
+      throws IOException {
     Optional<ImportOptions> earlier = progress.otherOptions();
     if (earlier.isEmpty()) {
       return;
@@ -180,14 +209,6 @@ public final class CsvTableImporter {
     }
   }
 
-  private boolean isEmpty(TableDefinition table) throws SQLException {
-    String query = "SELECT 1 FROM main." + SchemaPrinter.name(table.name()) + " LIMIT 1";
-    try (var statement = connection.createStatement();
-        var rows = statement.executeQuery(query)) {
-      return !rows.next();
-    }
-  }
-
   /// Reads the rows for the next transaction. Returns an empty list at the end of the file.
   static List<CsvReader.Row> nextBatch(CsvReader csv) throws IOException {
     var batch = new ArrayList<CsvReader.Row>();
@@ -198,9 +219,13 @@ public final class CsvTableImporter {
         break;
       }
       batch.add(row.get());
-      chars += BulkInsert.chars(row.get().fields());
+      chars += chars(row.get());
     }
     return batch;
+  }
+
+  private static long chars(CsvReader.Row row) {
+    return row.fields().stream().mapToLong(field -> field.orElse("").length()).sum();
   }
 
   /// @return whether a quoted empty field was found and reported
@@ -228,7 +253,7 @@ public final class CsvTableImporter {
   }
 
   private void insertAtomically(
-      Target target, AtomicLoad<CsvReader.Row> all, ImportProgress progress) throws SQLException {
+      Target target, AtomicLoad<CsvReader.Row> all, ImportProgress progress) {
     var refusals = new ArrayList<String>();
     progress.finish(
         () -> {
@@ -243,8 +268,8 @@ public final class CsvTableImporter {
   }
 
   /// Describes a rejected row, or ends the import unless such rows are skipped.
-  private String refusal(CsvReader.Row row, SQLException error, String effect) {
-    String what = "line " + row.line() + ": " + SqlErrorReport.of(error).text();
+  private String refusal(CsvReader.Row row, SqlError error, String effect) {
+    String what = "line " + row.line() + ": " + SqlErrorReport.ofRows(error).text();
     if (!options.skipsBadRows()) {
       throw new ShellError(
           ExitCode.FAILED,
@@ -255,15 +280,14 @@ public final class CsvTableImporter {
 
   /// Inserts rows in one transaction. If a row is rejected, bisects the batch until that row is
   /// isolated.
-  private void insert(Target target, List<CsvReader.Row> rows, ImportProgress progress)
-      throws SQLException {
+  private void insert(Target target, List<CsvReader.Row> rows, ImportProgress progress) {
     if (rows.size() == 1) {
       insertOne(target, rows.getFirst(), progress);
     } else if (!rows.isEmpty()) {
       try {
         progress.advance(() -> execute(target, rows));
         imported += withValues(target.header(), rows).size();
-      } catch (SQLException error) {
+      } catch (SqlError error) {
         if (BulkInsert.isUnrelatedToRows(error)) {
           throw error;
         }
@@ -277,15 +301,14 @@ public final class CsvTableImporter {
   /// Inserts one row. The transaction commits even if the row is rejected, so that its reads are
   /// validated. Otherwise a lagging replica that lacks the parent row could cause a false foreign
   /// key violation.
-  private void insertOne(Target target, CsvReader.Row row, ImportProgress progress)
-      throws SQLException {
-    var refusal = new ArrayList<SQLException>(1);
+  private void insertOne(Target target, CsvReader.Row row, ImportProgress progress) {
+    var refusal = new ArrayList<SqlError>(1);
     progress.advance(
         () -> {
           refusal.clear();
           try {
             return execute(target, List.of(row));
-          } catch (SQLException error) {
+          } catch (SqlError error) {
             if (BulkInsert.isUnrelatedToRows(error)) {
               throw error;
             }
@@ -302,15 +325,10 @@ public final class CsvTableImporter {
     bad++;
   }
 
-  private static int execute(Target target, List<CsvReader.Row> rows) throws SQLException {
-    var fields = new ArrayList<List<Optional<String>>>();
-    for (CsvReader.Row row : withValues(target.header(), rows)) {
-      if (row.problem().isPresent()) {
-        throw new SQLException(row.problem().get(), "21S01");
-      }
-      fields.add(target.notations().fields(row));
-    }
-    target.insert().execute(fields);
+  private static int execute(Target target, List<CsvReader.Row> rows) {
+    target
+        .insert()
+        .execute(withValues(target.header(), rows).stream().map(target::values).toList());
     return rows.size();
   }
 

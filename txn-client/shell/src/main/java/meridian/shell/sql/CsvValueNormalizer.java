@@ -1,7 +1,6 @@
 package meridian.shell.sql;
 
 import java.io.PrintWriter;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,7 +69,7 @@ final class CsvValueNormalizer {
 
   /// Returns a row's normalized fields. Prints a notice for the first rewritten value of each
   /// column.
-  List<Optional<String>> fields(CsvReader.Row row) throws SQLException {
+  List<Optional<String>> fields(CsvReader.Row row) {
     var fields = new ArrayList<>(header.select(row.fields()));
     for (Map.Entry<Integer, ValueNotation> entry : byColumn.entrySet()) {
       int at = entry.getKey();
@@ -91,7 +90,7 @@ final class CsvValueNormalizer {
   }
 
   /// Returns one normalized field of a row, without printing a notice.
-  Optional<String> field(CsvReader.Row row, int column) throws SQLException {
+  Optional<String> field(CsvReader.Row row, int column) {
     Optional<String> field = row.fields().get(header.positions().get(column));
     ValueNotation notation = byColumn.get(column);
     return notation == null || field.isEmpty()

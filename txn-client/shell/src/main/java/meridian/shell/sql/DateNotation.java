@@ -1,6 +1,5 @@
 package meridian.shell.sql;
 
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.syntax.SqlError;
 
 /// Normalizes dates as spreadsheets format them: `31.01.2024`, `1/31/2024 2:30 PM`, `31 Jan 2024`,
 /// `45322`.
@@ -122,7 +122,7 @@ final class DateNotation implements ValueNotation {
   }
 
   @Override
-  public String standard(String text) throws SQLException {
+  public String standard(String text) {
     if (isPlain(text)) {
       return text;
     }
@@ -143,7 +143,7 @@ final class DateNotation implements ValueNotation {
             || (text.charAt(ISO_DATE_CHARS) != ',' && !column.type().equals("DATE")));
   }
 
-  private String iso(String text) throws SQLException {
+  private String iso(String text) {
     Matcher date = PARTS.matcher(text);
     if (!date.matches()) {
       return SERIAL.matcher(text).matches() ? ofSerial(text) : text;
@@ -164,7 +164,7 @@ final class DateNotation implements ValueNotation {
     return (day + " " + time(time)).strip();
   }
 
-  private Form orderOf(Matcher date) throws SQLException {
+  private Form orderOf(Matcher date) {
     if (isName(date, 1)) {
       return Form.MDY;
     }
@@ -187,7 +187,7 @@ final class DateNotation implements ValueNotation {
                         + (endsWithYear ? " or --dates mdy" : ", mdy or ymd, and --first-year")));
   }
 
-  private String withCentury(String digits, String text) throws SQLException {
+  private String withCentury(String digits, String text) {
     if (!digits.matches("\\d\\d")) {
       return digits;
     }
@@ -212,7 +212,7 @@ final class DateNotation implements ValueNotation {
     }
   }
 
-  private String ofSerial(String text) throws SQLException {
+  private String ofSerial(String text) {
     if (options.dates().filter(DateNotation::isSerial).isEmpty()) {
       throw invalid(
           text,
@@ -228,7 +228,7 @@ final class DateNotation implements ValueNotation {
     return epoch.atStartOfDay().plus(since).format(DateTimeFormatter.ISO_LOCAL_DATE_TIME);
   }
 
-  private SQLException invalid(String text, String why) {
+  private SqlError invalid(String text, String why) {
     return FieldConverter.invalid(column, text, why, "22007");
   }
 }

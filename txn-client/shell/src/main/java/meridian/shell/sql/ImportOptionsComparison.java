@@ -6,12 +6,12 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import meridian.backup.csv.CsvReader;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.syntax.SqlError;
 
 /// Reads the imported part of a file again, to find values that other options would change.
 final class ImportOptionsComparison {
@@ -83,7 +83,7 @@ final class ImportOptionsComparison {
     }
     try {
       return Optional.of(notations.field(row, column).map(text -> "'" + text + "'").orElse("NULL"));
-    } catch (SQLException refused) {
+    } catch (SqlError refused) {
       return Optional.empty();
     }
   }

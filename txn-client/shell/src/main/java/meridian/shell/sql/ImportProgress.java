@@ -4,19 +4,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
-import meridian.sql.SqlSession;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.syntax.SqlError;
 
 /// Tracks how many rows of a file have been processed. The count is stored in the cluster, and each
 /// import transaction reads and updates it. No row is therefore inserted twice after a crash, by a
 /// late commit, or by concurrent imports.
 final class ImportProgress {
 
-  private final SqlSession session;
+  private final LoadTransaction transaction;
   private final Path file;
   private final String name;
 
@@ -29,27 +31,28 @@ final class ImportProgress {
   /// missing.
   private Optional<String> storedProgress;
 
-  ImportProgress(SqlSession session, TableDefinition table, Path file, ImportOptions options)
-      throws IOException, SQLException {
-    this.session = session;
+  ImportProgress(
+      LoadTransaction transaction, TableDefinition table, Path file, ImportOptions options)
+      throws IOException {
+    this.transaction = transaction;
     this.file = file;
     this.options = options.encoded();
     // Use the table's number: a recreated table with the same name has none of these rows.
     this.name = table.number() + " " + realPath(file);
     this.version = " " + Files.size(file) + " " + Files.getLastModifiedTime(file).toMillis();
-    this.storedProgress = session.notes().get(name);
+    this.storedProgress = committed();
   }
 
   /// Resets the progress if the imported rows have been deleted.
   ///
   /// @return whether the progress was reset
-  boolean restartIf(SqlSession.Work<Boolean> isTableEmpty) throws SQLException {
-    if (storedProgress.isEmpty() || !isTableEmpty.run()) {
+  boolean restartIf(BooleanSupplier isTableEmpty) {
+    if (storedProgress.isEmpty() || !isTableEmpty.getAsBoolean()) {
       return false;
     }
     // The check above may have read stale data, if the user has allowed that with SET READS. Repeat
     // the check in a transaction, whose commit validates the read.
-    commit(() -> isTableEmpty.run() ? Optional.empty() : storedProgress);
+    commit(() -> isTableEmpty.getAsBoolean() ? Optional.empty() : storedProgress);
     return storedProgress.isEmpty();
   }
 
@@ -89,21 +92,21 @@ final class ImportProgress {
   /// Runs `work` and updates the progress in one transaction, which is retried after a conflict.
   ///
   /// @param work returns the number of rows processed
-  void advance(SqlSession.Work<Integer> work) throws SQLException {
+  void advance(IntSupplier work) {
     commit(
         () -> {
-          long done = rowsDone() + work.run();
+          long done = rowsDone() + work.getAsInt();
           return done == 0 ? Optional.empty() : Optional.of(done + " " + options + version);
         });
   }
 
   /// Deletes the progress, so that another import starts at the first row.
-  void finish() throws SQLException {
+  void finish() {
     commit(Optional::empty);
   }
 
   /// Runs the work that imports all remaining rows, and deletes the progress in its transaction.
-  void finish(SqlSession.Action work) throws SQLException {
+  void finish(Runnable work) {
     commit(
         () -> {
           work.run();
@@ -111,21 +114,35 @@ final class ImportProgress {
         });
   }
 
-  private void commit(SqlSession.Work<Optional<String>> work) throws SQLException {
-    storedProgress = LoadTransaction.run(session, () -> attempt(work));
+  private void commit(Supplier<Optional<String>> work) {
+    storedProgress = transaction.run(() -> attempt(work));
   }
 
-  private Optional<String> attempt(SqlSession.Work<Optional<String>> work) throws SQLException {
-    Optional<String> next = work.run();
-    if (!session.notes().get(name).equals(storedProgress)) {
-      session.rollback();
-      if (session.notes().get(name).equals(storedProgress)) {
-        throw new SQLException("the nearest replica lacks the last rows of this import", "40001");
+  private Optional<String> attempt(Supplier<Optional<String>> work) {
+    Optional<String> next = work.get();
+    if (!stored().equals(storedProgress)) {
+      transaction.sql().run("ROLLBACK");
+      if (committed().equals(storedProgress)) {
+        throw new SqlError("40001", "the nearest replica lacks the last rows of this import");
       }
       throw new ShellError(
           ExitCode.FAILED, "another import of " + file + " into this table has overtaken this one");
     }
-    session.notes().set(name, next);
+    var _ = transaction.sql().value("SELECT meridian_set_note($1, $2)", name, next.orElse(null));
     return next;
+  }
+
+  /// Reads the progress outside the import's transactions. That needs no commit.
+  private Optional<String> committed() {
+    transaction.sql().run("BEGIN READ ONLY");
+    try {
+      return stored();
+    } finally {
+      transaction.sql().run("ROLLBACK");
+    }
+  }
+
+  private Optional<String> stored() {
+    return transaction.sql().value("SELECT meridian_note($1)", name).map(String.class::cast);
   }
 }

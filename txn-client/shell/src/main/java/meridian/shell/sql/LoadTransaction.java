@@ -1,67 +1,38 @@
 package meridian.shell.sql;
 
-import java.sql.SQLException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.Outcome;
-import meridian.sql.SqlSession;
+import meridian.sql.engine.session.Session;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 
-/// Runs the statements of a load so that all of them take effect, or none.
-final class LoadTransaction {
+/// Runs the statements of a load in a transaction of their own, which is retried after a conflict.
+record LoadTransaction(ShellSession sql) {
   private static final int ATTEMPTS_MAX = 10;
   private static final long PAUSE_NANOS = 50_000_000;
-  private static final String SAVEPOINT = "meridian load";
 
-  private LoadTransaction() {}
-
-  /// Runs work within the open transaction, or else in its own, which is retried after a conflict.
-  static <T> T run(SqlSession session, SqlSession.Work<T> work) throws SQLException {
-    boolean allowedPieces = session.locking().allowsPieces();
-    session.locking().allowPieces(false);
-    try {
-      return session.isInTransaction() ? withSavepoint(session, work) : retried(session, work);
-    } finally {
-      session.locking().allowPieces(allowedPieces);
-      session.engine().setBulkLoad(false);
-    }
-  }
-
-  private static <T> T withSavepoint(SqlSession session, SqlSession.Work<T> work)
-      throws SQLException {
-    session.savepoint(SAVEPOINT);
-    session.engine().setBulkLoad(true);
-    try {
-      T result = work.run();
-      session.releaseSavepoint(SAVEPOINT);
-      return result;
-    } catch (SQLException | RuntimeException failure) {
-      try {
-        session.rollbackTo(SAVEPOINT);
-        session.releaseSavepoint(SAVEPOINT);
-      } catch (SQLException ended) {
-        failure.addSuppressed(ended); // the failure has aborted the whole transaction
-      }
-      throw failure;
-    }
-  }
-
-  private static <T> T retried(SqlSession session, SqlSession.Work<T> work) throws SQLException {
+  <T> T run(Supplier<T> work) {
     for (int attempt = 1; ; attempt++) {
       // The client notices an interrupt only when it has to wait.
       if (Thread.currentThread().isInterrupted()) {
-        throw new SQLException("cancelled", "57014");
+        throw SqlState.QUERY_CANCELED.error("cancelled");
       }
-      // Retries leave bulk mode, so that they conflict with fewer transactions.
-      session.engine().setBulkLoad(attempt == 1);
       try {
-        session.begin();
-        T result = work.run();
-        commit(session);
+        // The progress of an import relies on the validation of all reads.
+        sql.run("BEGIN ISOLATION LEVEL SERIALIZABLE");
+        // In pieces, the session could commit some rows without the others.
+        sql.run("SET LOCAL meridian.copy = atomic");
+        sql.run("SET LOCAL meridian.large_changes = atomic");
+        T result = work.get();
+        commit();
         return result;
-      } catch (SQLException | RuntimeException failure) {
-        session.rollback();
-        boolean isConflict =
-            failure instanceof SQLException error && "40001".equals(error.getSQLState());
+      } catch (RuntimeException failure) {
+        if (sql.isInTransaction()) {
+          sql.run("ROLLBACK");
+        }
+        boolean isConflict = failure instanceof SqlError error && error.state().equals("40001");
         if (!isConflict || attempt == ATTEMPTS_MAX) {
           throw failure;
         }
@@ -70,16 +41,21 @@ final class LoadTransaction {
     }
   }
 
-  private static void commit(SqlSession session) throws SQLException {
+  private void commit() {
+    if (sql.session().status() == Session.Status.FAILED) {
+      // COMMIT would roll back, and report no error.
+      throw SqlState.SERIALIZATION_FAILURE.error("the transaction of the load has been aborted");
+    }
     try {
-      session.commit();
-    } catch (SQLException error) {
+      sql.run("COMMIT");
+    } catch (SqlError error) {
       if (!(error.getCause() instanceof UnknownOutcomeException unknown)) {
         throw error;
       }
-      switch (session.database().outcome(unknown.outcomeToken())) {
+      switch (sql.store().outcome(unknown.outcomeToken())) {
         case Outcome.Committed _ -> {}
-        case Outcome.Aborted(var reason) -> throw new SQLException(reason.toString(), "40001");
+        case Outcome.Aborted(var reason) ->
+            throw SqlState.SERIALIZATION_FAILURE.error("%s", reason);
         case Outcome.Unknown _ -> throw error;
       }
     }

@@ -1,13 +1,14 @@
 package meridian.shell.sql;
 
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.backup.csv.CsvOptions;
 import meridian.exit.ExitCode;
@@ -16,12 +17,13 @@ import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.h2.snapshot.SchemaPrinter;
-import meridian.sql.h2.snapshot.SqlDumpWriter;
+import meridian.sql.engine.dump.SchemaPrinter;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.Names;
 
 /// Runs the SQL shell's meta-commands, which begin with a dot as in sqlite3, or with a backslash as
 /// in psql.
@@ -75,7 +77,7 @@ final class MetaCommands {
   }
 
   /// @throws ShellError if the command fails
-  void run(String line) throws SQLException {
+  void run(String line) {
     List<String> words = words(line);
     String given = words.getFirst().toLowerCase(Locale.ROOT);
     List<String> arguments = words.subList(1, words.size());
@@ -100,12 +102,7 @@ final class MetaCommands {
       case ".output" -> shell.setOutput(optional(name, arguments).map(MetaCommands::path));
       case ".read" -> shell.read(path(required(name, arguments)));
       case ".import" -> importFile(arguments);
-      case ".dump" ->
-          shell.interruptibly(
-              () -> {
-                dump(optional(name, arguments));
-                return true;
-              });
+      case ".dump" -> shell.dump(optional(name, arguments).map(one -> table(shell.catalog(), one)));
       case ".check" -> check(optional(name, arguments));
       case ".timer" -> timer(optional(name, arguments));
       case ".help", "\\h", "\\help" -> help();
@@ -154,14 +151,26 @@ final class MetaCommands {
                 .orElse(name));
   }
 
-  private void tables() throws SQLException {
+  private void tables() {
+    Catalog catalog = shell.catalog().stored();
+    Set<Long> ofColumns =
+        catalog.all(TableDefinition.class).stream()
+            .flatMap(table -> table.columns().stream())
+            .flatMap(column -> column.declared().ownedSequences().stream())
+            .collect(Collectors.toSet());
     var rows = new ArrayList<List<String>>();
-    for (Definition.Named one : shell.session().catalog().all(Definition.Named.class)) {
+    for (Definition.Named one : catalog.all(Definition.Named.class)) {
       switch (one) {
-        case TableDefinition table -> rows.add(List.of(table.name(), "table", table.comment()));
+        case TableDefinition table ->
+            rows.add(
+                List.of(
+                    table.name(),
+                    table.isMaterializedView() ? "materialized view" : "table",
+                    table.comment()));
+        case ViewDefinition view when MaterializedViews.owner(catalog, view).isPresent() -> {}
         case ViewDefinition view -> rows.add(List.of(view.name(), "view", view.comment()));
         case Definition.Sequence sequence -> {
-          if (!sequence.isOfColumn()) {
+          if (!sequence.isOfColumn() && !ofColumns.contains(sequence.number())) {
             rows.add(List.of(sequence.name(), "sequence", ""));
           }
         }
@@ -177,58 +186,45 @@ final class MetaCommands {
     }
   }
 
-  private void schema(Optional<String> name) throws SQLException {
-    Catalog catalog = shell.session().catalog();
-    var text = new SchemaPrinter(catalog);
-    List<Definition.Named> wanted =
-        name.map(one -> List.of(named(catalog, one)))
-            .orElseGet(() -> catalog.all(Definition.Named.class));
-    if (name.isEmpty()) {
-      text.createAuxiliaries().forEach(sql -> shell.out().println(sql + ";"));
-    }
-    for (Definition.Named one : wanted) {
-      boolean isShown =
-          name.isPresent() || !(one instanceof Definition.Sequence s && s.isOfColumn());
-      if (isShown) {
-        text.create(one).forEach(sql -> shell.out().println(sql + ";"));
-      }
-    }
+  private void schema(Optional<String> name) {
+    BoundCatalog catalog = shell.catalog();
+    var printer = new SchemaPrinter(catalog);
+    name.map(one -> printer.create(named(catalog, one)))
+        .orElseGet(printer::createAll)
+        .forEach(sql -> shell.out().println(SchemaPrinter.terminated(sql)));
   }
 
-  static Definition.Named named(Catalog catalog, String name) {
-    return catalog
-        .named(name)
+  /// Finds a relation by an argument. That has lost its quotes, so the name's letter case counts
+  /// only if there is such a relation.
+  static Definition.Named named(BoundCatalog catalog, String name) {
+    return Stream.of(name, name.toLowerCase(Locale.ROOT))
+        .flatMap(one -> Stream.of(List.of(one), List.of(one.replace("\"", "").split("\\.", 2))))
+        .flatMap(parts -> catalog.names().relation(parts).stream())
+        .map(Names.Entry::definition)
+        .findFirst()
+        .or(() -> catalog.stored().named(name))
         .orElseThrow(
             () ->
                 new ShellError(
                     ExitCode.FAILED, "there is no table " + name + ": .tables lists them"));
   }
 
-  static TableDefinition table(Catalog catalog, String name) {
+  static TableDefinition table(BoundCatalog catalog, String name) {
     if (!(named(catalog, name) instanceof TableDefinition table)) {
       throw new ShellError(ExitCode.FAILED, name + " is not a table");
     }
     return table;
   }
 
-  static ColumnDefinition column(TableDefinition table, String name) {
-    return table
-        .columnNamed(name)
-        .orElseThrow(
-            () -> new ShellError(ExitCode.FAILED, table.name() + " has no column " + name));
-  }
-
-  /// @param names a comma-separated list of column names from the masked statement
-  static List<ColumnDefinition> columns(
-      TableDefinition table, MaskedStatement statement, String names) {
-    return MaskedStatement.split(names).stream()
-        .map(name -> column(table, statement.value(name)))
-        .toList();
+  /// Returns the name by which a statement finds the relation that an argument names.
+  private String sqlName(String name) {
+    BoundCatalog catalog = shell.catalog();
+    return catalog.printer().name(named(catalog, name));
   }
 
   /// Runs `.import FILE TABLE` as in sqlite3, or `\\copy TABLE from 'FILE'` as in psql. With `to`
   /// instead of `from`, it exports.
-  private void importFile(List<String> arguments) throws SQLException {
+  private void importFile(List<String> arguments) {
     var words = new ArrayList<>(arguments);
     ImportOptions options = ImportOptions.takeFrom(words);
     if (words.size() == 2) {
@@ -245,38 +241,18 @@ final class MetaCommands {
     } else if (csv.encoding().isEmpty()
         && csv.separator().orElse(',') == ','
         && options.equals(ImportOptions.of(false))) {
-      shell.exportFile(path(words.get(2)), words.getFirst());
+      shell.exportFile(path(words.get(2)), sqlName(words.getFirst()));
     } else {
       throw new ShellError(
           ExitCode.USAGE, "\\copy writes only UTF-8 with commas: omit the options");
     }
   }
 
-  private void dump(Optional<String> name) throws SQLException {
-    shell
-        .session()
-        .upkeep()
-        .withSnapshot(
-            (then, definitions) -> {
-              var dump = new SqlDumpWriter(definitions, then, shell.out());
-              if (name.isEmpty()) {
-                dump.all();
-              } else {
-                dump.one(table(definitions.catalog(), name.get()));
-              }
-            });
-  }
-
-  private void check(Optional<String> name) throws SQLException {
-    List<String> tables =
-        name.map(List::of)
-            .orElse(
-                shell.session().catalog().all(TableDefinition.class).stream()
-                    .map(TableDefinition::name)
-                    .toList());
-    for (String table : tables) {
-      shell.check(table);
-    }
+  private void check(Optional<String> name) {
+    BoundCatalog catalog = shell.catalog();
+    name.map(one -> List.of(table(catalog, one)))
+        .orElseGet(() -> catalog.stored().all(TableDefinition.class))
+        .forEach(table -> shell.check(catalog.printer().name(table)));
   }
 
   private void timer(Optional<String> on) {

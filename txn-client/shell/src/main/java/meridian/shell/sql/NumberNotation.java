@@ -1,6 +1,5 @@
 package meridian.shell.sql;
 
-import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.syntax.SqlError;
 
 /// Normalizes numbers as spreadsheets format them: `1.234,5`, `$1,234.50`, `(12)`. It decides on
 /// the decimal mark of a column, and refuses a value that this leaves ambiguous.
@@ -110,7 +110,7 @@ final class NumberNotation implements ValueNotation {
   }
 
   @Override
-  public String standard(String text) throws SQLException {
+  public String standard(String text) {
     if (isDigits(text) || (mark == Mark.POINT && trustsDecimals && FieldConverter.isNumber(text))) {
       return text;
     }
@@ -157,7 +157,7 @@ final class NumberNotation implements ValueNotation {
     return true;
   }
 
-  private SQLException invalid(String text, String why) {
-    return FieldConverter.invalid(column, text, why, "22018");
+  private SqlError invalid(String text, String why) {
+    return FieldConverter.invalid(column, text, why, "22P02");
   }
 }

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import meridian.shell.RowPrinter;
-import meridian.sql.h2.DdlBatching;
+import meridian.sql.engine.Steps;
 import meridian.terminal.StatusLine;
 
 /// Shows the progress of long statements: at a terminal in one line that changes every second, and
@@ -20,7 +20,7 @@ final class ProgressLine {
     this.last = nanos.getAsLong();
   }
 
-  void report(DdlBatching.Progress progress) {
+  void report(Steps.Progress progress) {
     long now = nanos.getAsLong();
     if (now - last < TimeUnit.SECONDS.toNanos(line.isTerminal() ? 1 : 10)) {
       return;

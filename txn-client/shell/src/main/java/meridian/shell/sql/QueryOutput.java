@@ -1,19 +1,23 @@
 package meridian.shell.sql;
 
 import java.io.PrintWriter;
-import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
-import java.sql.SQLException;
-import java.sql.Types;
 import java.util.ArrayList;
-import java.util.HexFormat;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import meridian.exit.ExitCode;
 import meridian.shell.RowPrinter;
 import meridian.shell.RowPrinter.Column;
 import meridian.shell.RowPrinter.Kind;
+import meridian.shell.ShellError;
+import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
@@ -22,9 +26,8 @@ import meridian.sql.syntax.Tokens;
 /// Prints the result of a query.
 ///
 /// @param isForPeople whether the output is an interactive terminal
-/// @param bytesPrefix precedes binary values in hexadecimal
-record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople, String bytesPrefix) {
-  /// H2's label for an unnamed expression.
+record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople) {
+  /// PostgreSQL's label for an unnamed expression.
   private static final String NAMELESS = "?column?";
 
   private static final int NAME_LENGTH_MAX = 40;
@@ -35,77 +38,67 @@ record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople, Str
   /// The tokens after which a keyword starts no clause, as in `IS DISTINCT FROM`.
   private static final Set<String> WITHIN_ITEM = Token.words("DISTINCT WITHIN AS .");
 
-  /// Returns an output of CSV that PostgreSQL's COPY can also read.
-  static QueryOutput forCopy(PrintWriter out) {
-    return new QueryOutput(RowOutputMode.CSV, out, false, "\\x");
-  }
-
-  /// Prints all rows.
+  /// Prints all rows, with the text of each value that psql would show.
   ///
   /// @param sql the query, whose text supplies the labels of unnamed expressions
   /// @param isCancelled whether the user has cancelled the output
   /// @return the number of rows
-  long print(ResultSet rows, String sql, BooleanSupplier isCancelled) throws SQLException {
-    ResultSetMetaData meta = rows.getMetaData();
+  long print(StatementResult result, String sql, Context context, BooleanSupplier isCancelled) {
+    List<Field> fields = result.fields().orElseThrow();
+    RowPrinter printer = mode.printer(out, columns(fields, sql), isForPeople);
+    long[] count = {0};
+    result
+        .rows()
+        .forEach(
+            row -> {
+              if (isCancelled.getAsBoolean()) {
+                throw SqlState.QUERY_CANCELED.error("cancelled after %d rows", count[0]);
+              }
+              var cells = new ArrayList<Optional<String>>();
+              for (int i = 0; i < fields.size(); i++) {
+                Type<Object> type = fields.get(i).type().erased();
+                cells.add(Optional.ofNullable(row[i]).map(value -> type.format(value, context)));
+              }
+              printer.row(cells);
+              if (++count[0] % Batches.SIZE == 0 && out.checkError()) {
+                throw new ShellError(ExitCode.IO, "not all of the output could be written");
+              }
+            });
+    printer.end();
+    return count[0];
+  }
+
+  /// Labels an expression with its own text if it has no name, or is a call that shares its name.
+  private static List<Column> columns(List<Field> fields, String sql) {
+    List<String> names = fields.stream().map(Field::name).toList();
     List<String> selected = selected(sql);
     var columns = new ArrayList<Column>();
-    for (int i = 1; i <= meta.getColumnCount(); i++) {
-      String label = meta.getColumnLabel(i);
-      boolean hasText =
-          label.equals(NAMELESS)
-              && selected.size() == meta.getColumnCount()
-              && selected.get(i - 1).length() <= NAME_LENGTH_MAX;
-      columns.add(new Column(hasText ? selected.get(i - 1) : label, kind(meta, i)));
+    for (int i = 0; i < fields.size(); i++) {
+      String name = names.get(i);
+      String item = selected.size() == fields.size() ? selected.get(i) : name;
+      boolean needsText =
+          name.equals(NAMELESS) || (item.endsWith(")") && Collections.frequency(names, name) > 1);
+      columns.add(
+          new Column(
+              needsText && item.length() <= NAME_LENGTH_MAX ? item : name,
+              kind(fields.get(i).type().base())));
     }
-    RowPrinter printer = mode.printer(out, columns, isForPeople);
-    long count = 0;
-    for (; rows.next(); count++) {
-      if (isCancelled.getAsBoolean()) {
-        throw new SQLException("cancelled after " + count + " rows", "57014");
-      }
-      var cells = new ArrayList<Optional<String>>();
-      for (int i = 1; i <= columns.size(); i++) {
-        cells.add(cell(rows, i, columns.get(i - 1)));
-      }
-      printer.row(cells);
-    }
-    printer.end();
-    return count;
+    return columns;
   }
 
-  private Optional<String> cell(ResultSet rows, int i, Column column) throws SQLException {
-    if (column.kind() == Kind.BYTES) {
-      return Optional.ofNullable(rows.getBytes(i))
-          .map(bytes -> bytesPrefix + HexFormat.of().formatHex(bytes));
-    }
-    return Optional.ofNullable(rows.getString(i));
-  }
-
-  private static Kind kind(ResultSetMetaData meta, int column) throws SQLException {
-    return switch (meta.getColumnTypeName(column)) {
-      case "JSON" -> Kind.JSON;
-      case "UUID" -> Kind.TEXT; // JDBC reports it as binary, but it is displayed as text
-      default ->
-          switch (meta.getColumnType(column)) {
-            case Types.SMALLINT,
-                Types.INTEGER,
-                Types.BIGINT,
-                Types.NUMERIC,
-                Types.DECIMAL,
-                Types.REAL,
-                Types.FLOAT,
-                Types.DOUBLE ->
-                Kind.NUMBER;
-            case Types.BOOLEAN -> Kind.TRUTH;
-            case Types.BINARY, Types.VARBINARY, Types.BLOB -> Kind.BYTES;
-            default -> Kind.TEXT;
-          };
+  private static Kind kind(Type<?> type) {
+    return switch (type.name()) {
+      case "int2", "int4", "int8", "numeric", "float4", "float8" -> Kind.NUMBER;
+      case "bool" -> Kind.TRUTH;
+      case "json", "jsonb" -> Kind.JSON;
+      case "bytea" -> Kind.BYTES;
+      default -> Kind.TEXT;
     };
   }
 
   /// Returns the items of a query's select list as written, such as `count(*)` and `a + 1`.
   private static List<String> selected(String sql) {
-    var in = new Tokens(Lexer.tokens(sql, Profile.JDBC), Profile.JDBC);
+    var in = new Tokens(Lexer.tokens(sql, Profile.EXACT), Profile.EXACT);
     if (!in.take("SELECT")) {
       return List.of();
     }
@@ -119,7 +112,7 @@ record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople, Str
     int start = in.offset();
     int end = start;
     int brackets = 0;
-    while (!in.is(Token.Category.END) && (brackets > 0 || !isAfterItem(in))) {
+    while (!in.isAtEnd() && (brackets > 0 || !isAfterItem(in))) {
       brackets += in.is("[") ? 1 : in.is("]") ? -1 : 0;
       in.skip();
       end = in.peek(-1).end();

@@ -1,64 +1,47 @@
 package meridian.shell.sql;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiPredicate;
-import meridian.sql.SqlSession;
-import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.TableDefinition;
+import java.util.function.Consumer;
+import meridian.sql.syntax.SqlError;
 
-/// Collects the rows of a dump for one table, and inserts thousands of them per transaction.
-final class RowLoader {
-  private final Connection connection;
-  private final TableDefinition table;
-  private final List<ColumnDefinition> columns;
-  private final List<Unit> pending = new ArrayList<>();
+/// Collects the INSERT statements or the lines of COPY that a dump has for one table, and inserts
+/// thousands of rows with one statement.
+///
+/// @param <R> the rows of one INSERT or one line, which succeed or fail together
+final class RowLoader<R> {
+  private final Consumer<List<R>> insert;
+  private final BiPredicate<SqlError, String> failures;
+  private final List<Unit<R>> pending = new ArrayList<>();
   private int rows;
   private long chars;
   private long loaded;
 
-  /// The rows of one INSERT or one line of COPY, which succeed or fail together.
-  private record Unit(String where, List<List<Optional<String>>> rows) {}
+  private record Unit<R>(String where, R rows, int count) {}
 
-  RowLoader(Connection connection, TableDefinition table, List<ColumnDefinition> columns) {
-    this.connection = connection;
-    this.table = table;
-    this.columns = columns;
+  /// @param failures receives an error and the place of its rows, and returns whether to continue
+  RowLoader(Consumer<List<R>> insert, BiPredicate<SqlError, String> failures) {
+    this.insert = insert;
+    this.failures = failures;
   }
 
-  TableDefinition table() {
-    return table;
-  }
-
-  List<ColumnDefinition> columns() {
-    return columns;
-  }
-
-  /// @param more rows with a field for each column
   /// @return whether a batch is full
-  boolean add(String where, List<List<Optional<String>>> more) {
-    pending.add(new Unit(where, more));
-    rows += more.size();
-    chars += more.stream().mapToLong(BulkInsert::chars).sum();
+  boolean add(String where, R more, int count, long moreChars) {
+    pending.add(new Unit<>(where, more, count));
+    rows += count;
+    chars += moreChars;
     return rows >= BulkInsert.ROWS_MAX || chars > BulkInsert.CHARS_MAX;
   }
 
-  /// @param failures receives the error and the place of a failed INSERT or COPY line, and returns
-  ///   whether to continue
-  void flush(BiPredicate<SQLException, String> failures) throws SQLException {
-    if (pending.isEmpty()) {
-      return;
-    }
-    SqlSession session = connection.unwrap(SqlSession.class);
-    session.engine().setBulkLoad(true);
-    try (var insert = new BulkInsert(connection, table.name(), columns)) {
-      insert(insert, pending, failures);
-      session.engine().steps().advance("loading " + table.name(), loaded);
+  /// @return the number of rows that have been inserted so far
+  long flush() {
+    try {
+      if (!pending.isEmpty()) {
+        insert(pending);
+      }
+      return loaded;
     } finally {
-      session.engine().setBulkLoad(false);
       pending.clear();
       rows = 0;
       chars = 0;
@@ -68,25 +51,22 @@ final class RowLoader {
   /// Inserts a batch. If it fails, bisects it until the failing unit is isolated.
   ///
   /// @return whether to continue
-  private boolean insert(
-      BulkInsert insert, List<Unit> units, BiPredicate<SQLException, String> failures) {
-    List<List<Optional<String>>> all =
-        units.stream().flatMap(unit -> unit.rows().stream()).toList();
+  private boolean insert(List<Unit<R>> units) {
+    int count = units.stream().mapToInt(Unit::count).sum();
     try {
-      insert.execute(all);
-      loaded += all.size();
+      insert.accept(units.stream().map(Unit::rows).toList());
+      loaded += count;
       return true;
-    } catch (SQLException error) {
+    } catch (SqlError error) {
       if (units.size() == 1) {
         return failures.test(error, units.getFirst().where());
       }
       if (BulkInsert.isUnrelatedToRows(error)) {
-        String where = units.getFirst().where() + "the " + all.size() + " rows from here: ";
-        return failures.test(error, where);
+        return failures.test(
+            error, units.getFirst().where() + "the " + count + " rows from here: ");
       }
       int half = units.size() / 2;
-      return insert(insert, units.subList(0, half), failures)
-          && insert(insert, units.subList(half, units.size()), failures);
+      return insert(units.subList(0, half)) && insert(units.subList(half, units.size()));
     }
   }
 }

@@ -5,8 +5,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -20,7 +18,6 @@ import meridian.client.Options;
 import meridian.client.Version;
 import meridian.exit.ExitCode;
 import meridian.history.Recorder;
-import meridian.jdbc.MeridianDriver;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
 import meridian.shell.History;
@@ -30,8 +27,9 @@ import meridian.shell.ShellError;
 import meridian.shell.ShellRunner;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
+import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.expiry.RowExpiry;
-import meridian.sql.h2.Engine;
+import meridian.sql.syntax.SqlError;
 import meridian.terminal.DurationConverter;
 import meridian.tls.TlsFiles;
 import org.jline.terminal.Terminal;
@@ -187,20 +185,20 @@ public final class SqlCommand implements Callable<Integer> {
       return fail(ExitCode.of(failed), failed);
     } catch (IOException e) {
       return fail(ExitCode.IO, e);
-    } catch (SQLException e) {
-      SqlErrorReport trouble = SqlErrorReport.of(e);
-      return fail(trouble.exitCode(), new SQLException(trouble.text(), e));
+    } catch (SqlError e) {
+      ShellError reported = SqlErrorReport.of(e).at("");
+      return fail(reported.exitCode(), reported);
     }
   }
 
-  private int callLocal() throws IOException, SQLException {
+  private int callLocal() throws IOException {
     try (LocalCluster cluster = LocalCluster.start(data, true, isScript())) {
       String note = "Other clients can connect to " + cluster.endpoints() + ".\n";
       return call(cluster.endpoints(), TlsFiles.NONE, cluster.commands(), note);
     }
   }
 
-  private int callRemote() throws IOException, SQLException {
+  private int callRemote() throws IOException {
     TlsFiles certificates = TlsFiles.parse(tls, Path.of(""));
     var cluster = new Listings(Address.parse(endpoints(), certificates));
     return call(endpoints(), certificates, cluster, "");
@@ -221,18 +219,13 @@ public final class SqlCommand implements Callable<Integer> {
                     "no cluster specified: use --connect HOST:PORT, or --dev to start one"));
   }
 
-  /// Initialises H2's classes while the main thread waits for the cluster.
+  /// Builds the engine's table of functions while the main thread waits for the cluster.
   private static void loadEngine() {
-    try (var engine = new Engine();
-        var statement = engine.jdbc().createStatement()) {
-      statement.execute("select 1");
-    } catch (SQLException unusable) {
-      // The shell's own engine will hit and report the same error.
-    }
+    var _ = FunctionTable.named("count");
   }
 
   private int call(String endpoints, TlsFiles certificates, ClusterCommands cluster, String note)
-      throws IOException, SQLException {
+      throws IOException {
 
     Options options =
         Options.defaults().withTimeout(timeout).withConnectTimeout(timeout).withTls(certificates);
@@ -247,7 +240,7 @@ public final class SqlCommand implements Callable<Integer> {
   }
 
   private int run(String endpoints, Options options, ClusterCommands cluster, String note)
-      throws IOException, SQLException {
+      throws IOException {
     RowOutputMode mode = RowOutputMode.of(format);
     var line = spec.commandLine();
     boolean isScript = isScript();
@@ -255,13 +248,16 @@ public final class SqlCommand implements Callable<Integer> {
     if (expiresRows) {
       return expireRows(endpoints, options);
     }
+    String user =
+        Address.parse(endpoints, TlsFiles.NONE)
+            .login()
+            .map(login -> login.user())
+            .orElse(ShellSession.Login.ANONYMOUS);
     Thread.ofPlatform().daemon().name("meridian-sql-warm-up").start(SqlCommand::loadEngine);
     try (Database database = Meridian.connect(endpoints, options);
-        Connection connection =
-            MeridianDriver.connect(database, Databases.open(database, databaseName));
         var shell =
             new SqlShell(
-                connection,
+                new ShellSession.Login(database, databaseName, user),
                 cluster,
                 mode,
                 style,
@@ -281,10 +277,10 @@ public final class SqlCommand implements Callable<Integer> {
     }
   }
 
-  private int expireRows(String endpoints, Options options) throws SQLException {
+  private int expireRows(String endpoints, Options options) {
     var err = new PrintWriter(spec.commandLine().getErr(), true);
     try (Database database = Meridian.connect(endpoints, options)) {
-      DatabaseId id = Databases.open(database, databaseName);
+      DatabaseId id = SqlError.unchecked(() -> Databases.open(database, databaseName));
       err.println("deleting expired rows until stopped");
       RowExpiry.run(database, id, failure -> err.println("warning: " + failure));
     }

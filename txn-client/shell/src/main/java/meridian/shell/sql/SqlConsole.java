@@ -1,7 +1,6 @@
 package meridian.shell.sql;
 
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -10,6 +9,8 @@ import meridian.exit.ExitCode;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.session.Session;
+import meridian.sql.syntax.SqlError;
 import org.jline.reader.Candidate;
 import org.jline.reader.EOFError;
 import org.jline.reader.EndOfFileException;
@@ -128,15 +129,16 @@ final class SqlConsole {
 
   private String prompt() {
     String state =
-        shell
-            .session()
-            .timeLeft()
-            .map(
-                left ->
-                    left.isNegative()
-                        ? shell.style().red(" (too old: ROLLBACK)")
-                        : " (open, " + left.toSeconds() + " s left)")
-            .orElse("");
+        shell.session().status() == Session.Status.FAILED
+            ? shell.style().red(" (failed: ROLLBACK)")
+            : shell
+                .timeLeft()
+                .map(
+                    left ->
+                        left.isNegative()
+                            ? shell.style().red(" (too old: ROLLBACK)")
+                            : " (open, " + left.toSeconds() + " s left)")
+                .orElse("");
     return shell.style().bold("sql") + state + "> ";
   }
 
@@ -159,7 +161,7 @@ final class SqlConsole {
   /// Returns the names of tables and their columns, for completion.
   private Stream<String> names() {
     try {
-      return shell.session().catalog().all(Definition.Named.class).stream()
+      return shell.catalog().stored().all(Definition.Named.class).stream()
           .flatMap(
               one ->
                   switch (one) {
@@ -171,7 +173,7 @@ final class SqlConsole {
                         Stream.concat(Stream.of(view.name()), view.columns().stream());
                     default -> Stream.of(one.name());
                   });
-    } catch (SQLException unreachable) {
+    } catch (SqlError unreachable) {
       return Stream.of();
     }
   }

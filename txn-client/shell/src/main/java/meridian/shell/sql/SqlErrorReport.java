@@ -1,122 +1,128 @@
 package meridian.shell.sql;
 
-import java.sql.SQLException;
-import java.util.regex.Matcher;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
 import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
+import meridian.sql.engine.session.StoreErrors;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.SqlError.Part;
+import meridian.terminal.DisplayWidth;
 
 /// An error's message for the user, and its exit code for scripts.
 ///
 /// @param exitCode a constant of `ExitCode`
 record SqlErrorReport(String text, int exitCode) {
-  /// H2 appends the statement and then its own error code to each message.
-  private static final Pattern STATEMENT = Pattern.compile("; SQL statement:\n.*", Pattern.DOTALL);
-
-  private static final Pattern NUMBER = Pattern.compile(" \\[\\d+-\\d+]$");
-
-  /// H2's syntax error, which quotes the statement and marks the error position.
-  private static final Pattern MARKED =
-      Pattern.compile(
-          "Syntax error in SQL statement \"(.*?)\"(; expected \"(.*)\")?", Pattern.DOTALL);
-
-  /// H2's escapes for quotes, backslashes and unprintable characters, such as line breaks.
-  private static final Pattern ESCAPE =
-      Pattern.compile("\"\"|\\\\\\\\|\\\\(\\p{XDigit}{4}|\\+\\p{XDigit}{6})");
-
-  /// The length at which an error message is truncated, since it may quote a value of a megabyte.
+  /// The length at which a message is truncated, since it may quote a value of a megabyte.
   private static final int MESSAGE_CHARS_MAX = 1_000;
 
-  static SqlErrorReport of(Exception error) {
+  /// The context of a failed COPY. Its number counts the rows of a batch, not the lines of a file.
+  private static final Pattern COPY_CONTEXT =
+      Pattern.compile("(?m)\n?^COPY .*?, (?:row|line) \\d+(?:, (column [^:\n]*))?.*$");
+
+  static SqlErrorReport of(RuntimeException error) {
+    return of(error, "");
+  }
+
+  /// @param sql the statement that has failed, in which the error's position is marked
+  static SqlErrorReport of(RuntimeException error, String sql) {
     return switch (error) {
       case ShellError wrong ->
           new SqlErrorReport(String.valueOf(wrong.getMessage()), wrong.exitCode());
-      case SQLException wrong -> of(wrong);
+      case MeridianException ofStore -> of(StoreErrors.translated(ofStore), sql);
+      case SqlError wrong -> of(wrong, sql, wrong.part(Part.CONTEXT));
       default -> new SqlErrorReport(error.toString(), ExitCode.FAILED);
     };
   }
 
-  private static SqlErrorReport of(SQLException error) {
-    String message = STATEMENT.matcher(String.valueOf(error.getMessage())).replaceFirst("");
-    message = NUMBER.matcher(message).replaceFirst("");
-    Matcher marked = MARKED.matcher(message);
-    if (marked.matches()) {
-      message = syntax(unescaped(marked.group(1)), marked.group(3));
-    }
-    if (error.getCause() instanceof SqlError cause
-        && cause.offset().isPresent()
-        && cause.state().startsWith("4200")) {
-      message =
-          cause.getMessage()
-              + marked(cause.statement().replace('\t', ' '), cause.offset().getAsInt());
-    }
-    String state = String.valueOf(error.getSQLState());
-    if (state.equals("57014")) {
+  /// Describes the error of a statement that the shell has made of a file's rows.
+  static SqlErrorReport ofRows(SqlError error) {
+    return of(
+        error,
+        "",
+        error
+            .part(Part.CONTEXT)
+            .map(context -> COPY_CONTEXT.matcher(context).replaceAll("\n$1").strip())
+            .filter(context -> !context.isEmpty()));
+  }
+
+  /// Returns an exception that reports this error after a prefix.
+  ShellError at(String where) {
+    return new ShellError(exitCode, where + text);
+  }
+
+  private static SqlErrorReport of(SqlError error, String sql, Optional<String> context) {
+    String state = error.state();
+    String message = String.valueOf(error.getMessage());
+    if (state.equals("57014") && !message.contains("timeout")) {
       return new SqlErrorReport("cancelled", ExitCode.ABORTED);
     }
+    int at = error.offset().orElse(-1);
     return new SqlErrorReport(
-        shortened(message) + " (" + state + ")" + hint(state), exitCode(state));
+        shown(message)
+            + " ("
+            + state
+            + ")"
+            + (at >= 0 && at <= sql.length() && !sql.isEmpty() ? marked(sql, at) : "")
+            + line("detail", error.part(Part.DETAIL))
+            + line("hint", error.part(Part.HINT).or(() -> hint(state)))
+            + line("context", context),
+        exitCode(state));
   }
 
-  private static String unescaped(String quoted) {
-    return ESCAPE
-        .matcher(quoted)
-        .replaceAll(
-            escape ->
-                Matcher.quoteReplacement(
-                    escape.group(1) == null
-                        ? escape.group().substring(1)
-                        : Character.toString(Integer.parseInt(escape.group(1), 16))))
-        .replace('\t', ' ');
+  /// Returns the lines that follow the message of a notice.
+  static String details(SqlError notice) {
+    return line("detail", notice.part(Part.DETAIL)) + line("hint", notice.part(Part.HINT));
   }
 
-  private static String shortened(String message) {
+  private static String line(String label, Optional<String> text) {
+    return text.map(some -> "\n" + label + ": " + shown(some)).orElse("");
+  }
+
+  /// A message can quote stored values, whose control characters must not reach the terminal.
+  static String shown(String message) {
     int half = MESSAGE_CHARS_MAX / 2;
-    return message.length() <= MESSAGE_CHARS_MAX
-        ? message
-        : message.substring(0, half) + " ... " + message.substring(message.length() - half);
+    String shortened =
+        message.length() <= MESSAGE_CHARS_MAX
+            ? message
+            : message.substring(0, half) + " ... " + message.substring(message.length() - half);
+    return shortened.lines().map(RowPrinter::escapeControls).collect(Collectors.joining("\n"));
   }
 
-  /// Formats a syntax error as the offending line with a caret under the error position.
-  private static String syntax(
-      String statement, @org.jspecify.annotations.Nullable String expected) {
-    int at = statement.indexOf("[*]");
-    String text = statement.replaceFirst("\\[\\*]", "");
-    if (at < 0) {
-      return "syntax error in " + text;
-    }
-    return "syntax error" + (expected == null ? "" : ": expected " + expected) + marked(text, at);
-  }
-
-  private static String marked(String text, int at) {
-    int begin = text.lastIndexOf('\n', Math.max(0, at - 1)) + 1;
-    int end = text.indexOf('\n', at);
-    String line = RowPrinter.escapeControls(text.substring(begin, end < 0 ? text.length() : end));
+  /// Returns the offending line with a caret under a position.
+  private static String marked(String sql, int at) {
+    String text = sql.replace('\t', ' ').replace('\r', ' ');
     // Show only the part of a long line around the error.
-    int from = Math.max(0, at - begin - 50);
-    String shown = line.substring(from, Math.min(line.length(), from + 100));
-    return "\n  " + shown + "\n  " + " ".repeat(Math.max(0, at - begin - from)) + "^";
+    int from = Math.max(text.lastIndexOf('\n', at - 1) + 1, at - 50);
+    int end = text.indexOf('\n', at);
+    int to = Math.min(end < 0 ? text.length() : end, from + 100);
+    String before = RowPrinter.escapeControls(text.substring(from, at));
+    return "\n  "
+        + (before + RowPrinter.escapeControls(text.substring(at, to))).stripTrailing()
+        + "\n  "
+        + " ".repeat(DisplayWidth.of(before))
+        + "^";
   }
 
-  private static String hint(String state) {
-    return switch (state) {
-      case "40001" -> "\nhint: the transaction had no effect: ROLLBACK if it is open, and retry";
-      case "90040" ->
-          "\nhint: no statement may read files, run Java or change the engine; .import reads CSV";
-      case "08007", "40003" ->
-          "\nhint: if a token is shown, run `meridian shell -e 'outcome TOKEN'`";
-      case "25P01" -> "\nhint: begin one with BEGIN";
-      default -> "";
-    };
+  private static Optional<String> hint(String state) {
+    return Optional.ofNullable(
+        switch (state) {
+          case "40001" -> "the transaction had no effect: ROLLBACK if it is open, and retry";
+          case "08007", "40003" -> "if a token is shown, run `meridian shell -e 'outcome TOKEN'`";
+          case "25P01" -> "begin one with BEGIN";
+          case "25P02" -> "end it with ROLLBACK, or return to a savepoint";
+          default -> null;
+        });
   }
 
   private static int exitCode(String state) {
     return switch (state) {
-      case "40001", "57014" -> ExitCode.ABORTED;
+      case "40001", "40P01", "57014" -> ExitCode.ABORTED;
       case "08007", "40003" -> ExitCode.OUTCOME_UNKNOWN;
-      case "42000", "42001", "42601" -> ExitCode.USAGE;
+      case "42601" -> ExitCode.USAGE;
       case "08001", "08003" -> ExitCode.UNAVAILABLE;
       default -> ExitCode.FAILED;
     };

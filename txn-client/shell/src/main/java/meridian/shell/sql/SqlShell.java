@@ -9,11 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
+import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
 import meridian.files.PrivateFiles;
 import meridian.model.Limits;
@@ -21,16 +23,32 @@ import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
 import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
-import meridian.sql.SqlSession;
-import meridian.sql.h2.snapshot.SchemaPrinter;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.coordination.Notification;
+import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.Steps;
+import meridian.sql.engine.dump.Dump;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.session.CopyOut;
+import meridian.sql.engine.session.Format;
+import meridian.sql.engine.session.Portal;
+import meridian.sql.engine.session.Session;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Field;
+import meridian.sql.expiry.RowExpiry;
+import meridian.sql.syntax.SqlError;
 
 /// Carries out statements and commands until there are no more, one at a time, on one thread.
 final class SqlShell implements AutoCloseable {
   private static final double NANOS_PER_MILLI = 1_000_000.0;
   private static final int FILES_WITHIN_MAX = 20;
 
-  private final Connection connection;
-  private final SqlSession session;
+  /// The columns of the result of EXPLAIN.
+  private static final List<String> PLAN = List.of("QUERY PLAN");
+
+  private final Session session;
+  private final ShellSession sql;
+  private final RowExpiry expiry;
   private final ClusterCommands cluster;
   private final MetaCommands commands;
   private final PrintWriter terminal;
@@ -44,11 +62,10 @@ final class SqlShell implements AutoCloseable {
   private RowOutputMode mode;
   private boolean isTiming;
   private boolean isOver;
-  private boolean copiesInPieces;
   private int filesWithin;
 
-  /// The running statement, for `cancel`.
-  private volatile Optional<Statement> running = Optional.empty();
+  /// When the open transaction began, by `System.nanoTime`.
+  private long transactionBegun;
 
   private volatile boolean isCancelled;
 
@@ -58,17 +75,17 @@ final class SqlShell implements AutoCloseable {
   /// @param isForPeople whether the shell is interactive
   /// @param keepsGoing whether a script continues after an error
   SqlShell(
-      Connection connection,
+      ShellSession.Login login,
       ClusterCommands cluster,
       RowOutputMode mode,
       AnsiStyle style,
       boolean isForPeople,
       boolean keepsGoing,
       PrintWriter out,
-      PrintWriter err)
-      throws SQLException {
-    this.connection = connection;
-    this.session = connection.unwrap(SqlSession.class);
+      PrintWriter err) {
+    this.sql = ShellSession.open(login, this::print);
+    this.session = sql.session();
+    this.expiry = new RowExpiry(login.store());
     this.cluster = cluster;
     this.commands = new MetaCommands(this);
     this.mode = mode;
@@ -80,7 +97,7 @@ final class SqlShell implements AutoCloseable {
     this.err = err;
     this.isTiming = isForPeople;
     this.progress = new ProgressLine(err, isForPeople, System::nanoTime);
-    session.engine().steps().onProgress(progress::report);
+    session.steps().onProgress(progress::report);
   }
 
   // --- scripts ---
@@ -143,47 +160,72 @@ final class SqlShell implements AutoCloseable {
     try {
       commands.run(line);
       return checked();
-    } catch (ShellError | SQLException error) {
-      return fail(error, where);
+    } catch (ShellError | SqlError | MeridianException error) {
+      return fail(SqlErrorReport.of(error), where);
     }
   }
 
-  int statement(String sql, String where) {
+  /// Runs a statement, and prints its result.
+  void statement(String text) {
     long begun = System.nanoTime();
-    try (Statement statement = connection.createStatement()) {
-      isCancelled = false;
-      running = Optional.of(statement);
+    transactionBegun = sql.isInTransaction() ? transactionBegun : begun;
+    isCancelled = false;
+    progress.clear();
+    String outcome;
+    session.beginStatement();
+    try (Portal portal = session.execute(text)) {
       progress.clear();
-      boolean hasRows = statement.execute(sql);
-      progress.clear();
-      if (hasRows) {
-        try (ResultSet rows = statement.getResultSet()) {
-          if (mode == RowOutputMode.TABLE && rows.getMetaData().getColumnLabel(1).equals("PLAN")) {
-            printPlan(rows);
-            return checked();
-          }
-          long count =
-              new QueryOutput(mode, out, isForPeople && out.equals(terminal), "0x")
-                  .print(rows, sql, () -> isCancelled);
-          note(count == 1 ? "1 row" : count + " rows", begun);
-        }
-      } else {
-        int count = statement.getUpdateCount();
-        note(count > 0 ? count + " changed" : "done", begun);
-      }
-      return checked();
-    } catch (SQLException error) {
-      return fail(error, where);
+      outcome = print(portal, text);
     } finally {
-      running = Optional.empty();
+      session.endStatement();
+    }
+    expiry.accept(session.knownCatalog());
+    note(outcome, begun);
+    if (!sql.isInTransaction()) {
+      session.takeNotifications().forEach(this::print);
+    }
+    if (checked() != ExitCode.OK) {
+      throw new ShellError(ExitCode.IO, "not all of the output could be written");
     }
   }
 
-  /// Prints the multi-line output of EXPLAIN.
-  private void printPlan(ResultSet rows) throws SQLException {
-    while (rows.next()) {
-      rows.getString(1).lines().forEach(line -> out.println(RowPrinter.escapeControls(line)));
+  /// @return a summary of the result
+  private String print(Portal portal, String text) {
+    StatementResult result = portal.result();
+    if (portal.copyOut().isPresent()) {
+      printCopy(portal.copyOut().get(), result);
+      return "done";
     }
+    if (result.fields().isEmpty()) {
+      return result.count() > 0 ? result.count() + " changed" : "done";
+    }
+    if (mode == RowOutputMode.TABLE
+        && result.fields().get().stream().map(Field::name).toList().equals(PLAN)) {
+      result
+          .rows()
+          .forEach(
+              row ->
+                  String.valueOf(row[0])
+                      .lines()
+                      .map(RowPrinter::escapeControls)
+                      .forEach(out::println));
+      return "done";
+    }
+    long count =
+        new QueryOutput(mode, out, isForPeople && out.equals(terminal))
+            .print(result, text, session.context(), () -> isCancelled);
+    return count == 1 ? "1 row" : count + " rows";
+  }
+
+  private void printCopy(CopyOut copy, StatementResult result) {
+    if (copy.format() == Format.BINARY) {
+      throw SqlError.unsupported("binary output in the shell", "use text or CSV");
+    }
+    Context context = session.context();
+    out.print(new String(copy.names(), StandardCharsets.UTF_8));
+    result
+        .rows()
+        .forEach(row -> out.print(new String(copy.row(row, context), StandardCharsets.UTF_8)));
   }
 
   /// Prints a statement's status line if interactive, and its duration if timing is on.
@@ -209,106 +251,147 @@ final class SqlShell implements AutoCloseable {
   }
 
   void notice(String text) {
+    message("notice: " + text);
+  }
+
+  private void print(Session.Notice notice) {
+    SqlError content = notice.message();
+    message(
+        notice.severity().toLowerCase(Locale.ROOT)
+            + ": "
+            + SqlErrorReport.shown(String.valueOf(content.getMessage()))
+            + SqlErrorReport.details(content));
+  }
+
+  private void print(Notification notification) {
+    message(
+        SqlErrorReport.shown(
+            "notification on " + notification.channel() + ": " + notification.payload()));
+  }
+
+  int fail(SqlErrorReport error, String where) {
+    message(style.red("error: ") + where + error.text());
+    return error.exitCode();
+  }
+
+  private void message(String text) {
     progress.clear();
-    err.println("notice: " + text);
+    out.flush();
+    err.println(text);
     err.flush();
   }
 
-  int fail(Exception error, String where) {
-    progress.clear();
-    out.flush();
-    SqlErrorReport trouble = SqlErrorReport.of(error);
-    err.println(style.red("error: ") + where + trouble.text());
-    err.flush();
-    return trouble.exitCode();
+  void reportLoaded(String table, long rows) {
+    progress.report(new Steps.Progress("loading " + table, rows));
   }
 
   /// Cancels the running statement or command. Thread-safe.
   void cancel() {
     isCancelled = true; // the statement may have finished while its rows are still being printed
-    // Read first: once the command is interrupted, the next statement may begin at any time.
-    var current = running;
-    commanding.ifPresent(Thread::interrupt);
-    current.ifPresent(
-        statement -> {
-          try {
-            statement.cancel();
-          } catch (SQLException ended) {
-            // The statement has already ended.
-          }
-        });
+    commanding.ifPresentOrElse(Thread::interrupt, session::cancel);
   }
 
   // --- for meta-commands and the console ---
 
   /// Runs a long operation, which `cancel` interrupts the next time that it waits for the cluster.
-  <T> T interruptibly(SqlSession.Work<T> work) throws SQLException {
+  <T> T interruptibly(Supplier<T> work) {
     commanding = Optional.of(Thread.currentThread());
     try {
-      return work.run();
+      return work.get();
     } finally {
       commanding = Optional.empty();
-      var ignored = Thread.interrupted(); // clear the interrupt, so that the shell continues
+      var _ = Thread.interrupted(); // clear the interrupt, so that the shell continues
+    }
+  }
+
+  /// Runs statements so that all of them take effect, or none. A failure aborts an open
+  /// transaction.
+  <T> T atomically(Supplier<T> work) {
+    if (!sql.isInTransaction()) {
+      return new LoadTransaction(sql).run(work);
+    }
+    try {
+      return work.get();
+    } catch (RuntimeException failure) {
+      session.fail();
+      throw failure;
     }
   }
 
   /// Writes a table to a CSV file that `.import` reads.
-  void exportFile(Path file, String table) throws SQLException {
-    String sql = "SELECT * FROM main." + SchemaPrinter.name(table);
+  ///
+  /// @param table its name in SQL
+  void exportFile(Path file, String table) {
+    String query = "SELECT * FROM " + table;
     isCancelled = false;
-    try (Statement query = connection.createStatement()) {
-      query.setFetchSize(Limits.PAGE_ROWS_MAX);
-      try (ResultSet rows = query.executeQuery(sql);
-          var csv =
-              new PrintWriter(
-                  PrivateFiles.DATA.newWriter(file, StandardOpenOption.TRUNCATE_EXISTING))) {
-        QueryOutput.forCopy(csv).print(rows, sql, () -> isCancelled);
-        if (csv.checkError()) {
-          throw new IOException("not all rows could be written");
-        }
+    try (Portal rows = session.execute(query);
+        var csv =
+            new PrintWriter(
+                PrivateFiles.DATA.newWriter(file, StandardOpenOption.TRUNCATE_EXISTING))) {
+      new QueryOutput(RowOutputMode.CSV, csv, false)
+          .print(rows.result(), query, session.context(), () -> isCancelled);
+      if (csv.checkError()) {
+        throw new IOException("not all rows could be written");
       }
     } catch (IOException e) {
       throw new ShellError(ExitCode.IO, "cannot write " + file + ": " + reason(e));
     }
   }
 
-  void importFile(Path file, String table, ImportOptions options) throws SQLException {
-    var work = new CsvTableImporter(connection, err, options, copiesInPieces, isForPeople);
+  void importFile(Path file, String table, ImportOptions options) {
+    var work = new CsvTableImporter(sql, err, options, copiesInPieces(), isForPeople);
     String result = interruptibly(() -> work.run(file, table));
     (isForPeople ? terminal : err).println((isForPeople ? "\r" : "") + result);
     err.flush();
   }
 
+  /// Writes the dump of a table, or of the whole database.
+  void dump(Optional<TableDefinition> table) {
+    interruptibly(
+        () -> {
+          table.ifPresentOrElse(
+              one -> Dump.one(sql.store(), sql.database(), one.name(), out),
+              () -> Dump.all(sql.store(), sql.database(), out));
+          return true;
+        });
+  }
+
   /// Runs CHECK TABLE and prints its result.
   ///
+  /// @param table its name in SQL
   /// @throws ShellError if the table has problems
-  void check(String table) throws SQLException {
-    boolean isWell = true;
-    try (Statement check = connection.createStatement();
-        ResultSet found =
-            interruptibly(
-                () -> check.executeQuery("CHECK TABLE main." + SchemaPrinter.name(table)))) {
-      while (found.next()) {
-        isWell &= found.getString(2).endsWith("all well");
-        out.println(
-            RowPrinter.escapeControls(found.getString(1))
-                + ": "
-                + RowPrinter.escapeControls(found.getString(2)));
-      }
+  void check(String table) {
+    var findings = new ArrayList<String>();
+    try (Portal found = session.execute("CHECK TABLE " + table)) {
+      found.result().rows().forEach(row -> findings.add(row[0] + ": " + row[1]));
     }
-    if (!isWell) {
+    findings.stream().map(RowPrinter::escapeControls).forEach(out::println);
+    if (!findings.stream().allMatch(finding -> finding.endsWith("all well"))) {
       throw new ShellError(
           ExitCode.FAILED,
           table + " has problems\nhint: REINDEX TABLE rebuilds damaged and unfilled indexes");
     }
   }
 
-  SqlSession session() {
+  Session session() {
     return session;
   }
 
-  Connection connection() {
-    return connection;
+  ShellSession sql() {
+    return sql;
+  }
+
+  /// Returns the current definitions, including those of the open transaction.
+  BoundCatalog catalog() {
+    return sql.catalog();
+  }
+
+  /// How much longer the open transaction may last, if there is one.
+  Optional<Duration> timeLeft() {
+    return Optional.of(
+            Duration.ofMillis(Limits.TXN_MILLIS_MAX)
+                .minusNanos(System.nanoTime() - transactionBegun))
+        .filter(_ -> sql.isInTransaction());
   }
 
   ClusterCommands cluster() {
@@ -333,11 +416,7 @@ final class SqlShell implements AutoCloseable {
 
   /// Whether `meridian.copy` is `pieces`, which lets a load commit in several transactions.
   boolean copiesInPieces() {
-    return copiesInPieces;
-  }
-
-  void setCopiesInPieces(boolean on) {
-    copiesInPieces = on;
+    return session.setting("meridian.copy").equals(Optional.of("pieces"));
   }
 
   void setMode(RowOutputMode other) {
@@ -382,11 +461,11 @@ final class SqlShell implements AutoCloseable {
   }
 
   @Override
-  public void close() throws SQLException {
+  public void close() {
     try {
       closeOutput();
     } finally {
-      connection.close();
+      session.close();
     }
   }
 }

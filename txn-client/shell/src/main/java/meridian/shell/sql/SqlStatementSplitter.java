@@ -3,22 +3,12 @@ package meridian.shell.sql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Token;
 
 /// Splits text into statements incrementally, one line at a time. A statement ends at a semicolon
 /// outside quotes, comments, and the body of a trigger or function.
 final class SqlStatementSplitter {
-
-  /// SQLite's triggers, and routines with BEGIN ATOMIC. They are unsupported, but the statements in
-  /// their bodies must not run separately.
-  private static final Pattern HAS_BODY =
-      MaskedStatement.pattern(
-          "CREATE (?:OR REPLACE |TEMP |TEMPORARY )?"
-              + "(?:TRIGGER .*\\bBEGIN\\b|(?:FUNCTION|PROCEDURE) .*\\bBEGIN ATOMIC\\b).*");
-
-  private static final Pattern ENDS_BODY = MaskedStatement.pattern(".*(?:;|BEGIN ATOMIC) ?END");
   private final StringBuilder open = new StringBuilder();
 
   /// The quote or comments within which the last line has ended; see [Lexer#unclosed].
@@ -27,7 +17,7 @@ final class SqlStatementSplitter {
   /// Whether the unfinished statement has anything but white space and comments.
   private boolean hasWords;
 
-  private boolean mayHaveBody;
+  private StatementBody body = new StatementBody();
 
   /// Adds a line that ended with a line feed.
   List<String> add(String line) {
@@ -48,12 +38,12 @@ final class SqlStatementSplitter {
         open.append(text, copied, token.start());
         copied = token.start();
       }
-      if (token.is(";") && !isInBody()) {
+      if (token.is(";") && !body.isOpen()) {
         take().ifPresent(complete::add);
         copied = token.end();
       } else {
         hasWords = true;
-        mayHaveBody |= token.is("TRIGGER") || token.is("ATOMIC");
+        body.add(token);
       }
     }
     unclosed = lexer.unclosed();
@@ -62,14 +52,6 @@ final class SqlStatementSplitter {
       open.append(end);
     }
     return complete;
-  }
-
-  private boolean isInBody() {
-    if (!mayHaveBody) {
-      return false;
-    }
-    String text = new MaskedStatement(open.toString(), false).text();
-    return HAS_BODY.matcher(text).matches() && !ENDS_BODY.matcher(text).matches();
   }
 
   /// Whether the next line begins a statement, or a command of the shell.
@@ -89,7 +71,7 @@ final class SqlStatementSplitter {
     open.setLength(0);
     unclosed = "";
     hasWords = false;
-    mayHaveBody = false;
+    body = new StatementBody();
     return isStatement ? Optional.of(statement) : Optional.empty();
   }
 }

@@ -9,7 +9,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -37,11 +36,11 @@ class CsvFilesTest {
     sql = new TestShell(false);
     sql.run(
         "create table t(id int primary key, name text, price decimal(8, 2), born date,"
-            + " photo varbinary(9), weight double precision)");
+            + " photo bytea, weight double precision)");
   }
 
   @AfterEach
-  void close() throws SQLException {
+  void close() {
     sql.close();
   }
 
@@ -59,7 +58,7 @@ class CsvFilesTest {
             "ID;NAME;PRICE;BORN;PHOTO;\n12;a;1.50;20210304;\\x00FF;\n",
             "more," + HEADER + "x,12,a,1.5,2021-03-04,\\x00ff,\n")) {
       assertEquals(
-          HEADER + "12,a,1.50,2021-03-04,0x00ff,\n",
+          HEADER + "12,a,1.50,2021-03-04,\\x00ff,\n",
           sql.run("delete from t;\n" + importing(text) + "\nselect * from t;"),
           text);
     }
@@ -76,6 +75,7 @@ class CsvFilesTest {
             "id,weight\n1,5d\n", "line 2: '5d' in column weight is not a number",
             "id;price\n1;1.234\n", "line 2: '1.234' in column price is ambiguous",
             "id;price\n1.000;1\n", "line 2: '1.000' in column id is ambiguous",
+            "id,born\n1,2021-03-04 10:00\n", "line 2: '2021-03-04 10:00' in column born has a time",
             "id\n1.5\n", "line 2: '1.5' in column id is not an integer",
             "id,photo\n1,\\x0\n", "line 2: '\\x0' in column photo is ambiguous",
             "id,ID\n1,2\n", "names column ID twice",
@@ -132,10 +132,10 @@ class CsvFilesTest {
   void copyWritesBytesAsPostgresDoes() throws IOException {
     Path file = folder.resolve("bytes.csv");
     sql.run("create table b(id int primary key, v bytea)");
-    sql.run("insert into b values (1, X'00ff'), (2, X''), (3, null)");
+    sql.run("insert into b values (1, '\\x00ff'), (2, ''), (3, null)");
     sql.run("\\copy b to %1$s\ndelete from b;\n\\copy b from %1$s".formatted(file));
     assertEquals(List.of("id,v", "1,\\x00ff", "2,\\x", "3,"), Files.readAllLines(file));
-    assertEquals("id,v\n1,0x00ff\n2,0x\n3,\n", sql.run("select * from b order by id"));
+    assertEquals("id,v\n1,\\x00ff\n2,\\x\n3,\n", sql.run("select * from b order by id"));
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.jdbc.MeridianDriver;
 import meridian.sql.syntax.Token;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,11 +49,9 @@ class DumpPropertyTest {
           "--",
           "/*",
           "$$",
-          "\0",
           " ",
           "é",
           "😀",
-          "\uD800",
           "\uFEFF",
           "\u2028",
           "\n.quit\n",
@@ -74,7 +73,7 @@ class DumpPropertyTest {
           new Type("char(40)", true, DumpPropertyTest::text),
           new Type("bigint", true, r -> pick(r, List.of(Long.MIN_VALUE, r.nextLong(), 0L))),
           new Type("numeric(30, 9)", true, r -> BigDecimal.valueOf(r.nextLong(), 9)),
-          new Type("decfloat", false, r -> pick(r, List.of("NaN", "-Infinity", "1E+400", "-0.5"))),
+          new Type("numeric", false, r -> pick(r, List.of("NaN", "-Infinity", "1E+400", "-0.5"))),
           new Type("real", true, r -> Float.intBitsToFloat(r.nextInt())),
           new Type(
               "double precision",
@@ -88,14 +87,16 @@ class DumpPropertyTest {
                           Double.MIN_VALUE,
                           Double.NEGATIVE_INFINITY))),
           new Type("boolean", true, Random::nextBoolean),
-          new Type("varbinary", true, r -> text(r).getBytes(StandardCharsets.UTF_16LE)),
+          new Type("bytea", true, r -> text(r).getBytes(StandardCharsets.UTF_16LE)),
           new Type("uuid", true, r -> new UUID(r.nextLong(), r.nextLong())),
           new Type("date", true, r -> LocalDate.ofEpochDay(r.nextInt(-900_000, 4_000_000))),
-          new Type("time(9)", true, r -> LocalTime.ofNanoOfDay(r.nextLong(86_400_000_000_000L))),
-          new Type("timestamp(9)", true, r -> time(r).toLocalDateTime()),
-          new Type("timestamp(9) with time zone", true, DumpPropertyTest::time),
-          new Type(
-              "json", false, r -> "{\"é'\":[1.50,\"\\r\\\\\"]}".getBytes(StandardCharsets.UTF_8)));
+          new Type("time", true, r -> LocalTime.ofNanoOfDay(r.nextLong(86_400_000_000_000L))),
+          new Type("timestamp", true, r -> time(r).toLocalDateTime()),
+          new Type("timestamptz", true, DumpPropertyTest::time),
+          new Type("interval", true, r -> r.nextInt(-99, 99) + " months " + r.nextInt() + " ms"),
+          new Type("text[]", false, r -> new String[] {text(r), "NULL", ""}),
+          new Type("json", false, _ -> "{\"é'\" :\r\n[1.50,\"\\r\\\\\"]}"),
+          new Type("jsonb", false, _ -> "{\"é'\":[1.50,\"\\r\\\\\"]}"));
 
   @TempDir private Path folder;
 
@@ -108,13 +109,14 @@ class DumpPropertyTest {
   void aLoadedDumpHasTheSameDefinitionsAndRows(int seed) throws Exception {
     Path file = folder.resolve("dump.sql");
     try (var first = new TestShell(false);
-        var second = new TestShell(false)) {
-      List<String> relations = fill(first.shell().connection(), new Random(seed));
+        var second = new TestShell(false);
+        Connection connection = MeridianDriver.connect(first.database())) {
+      List<String> relations = fill(connection, new Random(seed));
       first.run(".output " + file + "\n.dump\n.output");
       assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
       // With such small steps the tables count as large, so their indexes and foreign keys are
       // added in steps.
-      second.shell().session().engine().steps().setRows(5);
+      second.shell().session().steps().setRows(5);
       second.run(".read " + file + "\n.check");
       for (String name : relations) {
         assertEquals(rows(first, name), rows(second, name), name);
@@ -168,7 +170,6 @@ class DumpPropertyTest {
           "create view late as select id, %s as s from %s"
               .formatted(Token.literal("\"main\"." + text(random)), relations.getFirst()));
       s.execute("create or replace view early as select id from late");
-      s.execute("create force view broken as select id from missing");
     }
     relations.addAll(List.of("early", "late"));
     return relations;

@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.exit.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,12 +28,12 @@ class ForeignDumpTest {
   private TestShell sql;
 
   @BeforeEach
-  void open() throws SQLException {
+  void open() {
     sql = new TestShell(false);
   }
 
   @AfterEach
-  void close() throws SQLException {
+  void close() {
     sql.close();
   }
 
@@ -93,8 +94,8 @@ class ForeignDumpTest {
 
   @Test
   void aStatementWithAnEffectIsNeverSkipped() throws IOException {
-    assertRefused(
-        PG_DUMP + "SELECT pg_catalog.set_config('TimeZone', 'Asia/Tokyo', false);", "set_config");
+    sql.run(PG_DUMP + "SELECT pg_catalog.set_config('TimeZone', 'Asia/Tokyo', false);");
+    assertEquals("Asia/Tokyo\n", rows("show timezone"));
     assertRefused("ALTER DATABASE postgres SET timezone = 'Asia/Tokyo';", "ALTER DATABASE");
     sql.run(PG_DUMP + "CREATE TABLE public.t (n int) WITH (fillfactor='70', replicated='true');");
     assertTrue(sql.run(".schema").contains("(replicated = true)"));
@@ -152,7 +153,8 @@ class ForeignDumpTest {
     try (var patient = new TestShell(true)) {
       patient.run("create table t(n int primary key)");
       assertTrue(patient.failure(copy).contains("error: line 4: "), patient::errors);
-      patient.failure("BEGIN; INSERT INTO t VALUES (9);\n" + copy + "COMMIT;");
+      patient.failure(
+          "INSERT INTO t VALUES (9); BEGIN; INSERT INTO t VALUES (8);\n" + copy + "COMMIT;");
       assertEquals("n\n9\n", patient.run("select n from t"));
       patient.failure("SET meridian.copy TO 'pieces';\n" + copy);
       assertEquals("n\n1\n2\n3\n9\n", patient.run("select n from t order by n"));
@@ -163,7 +165,9 @@ class ForeignDumpTest {
   void anActionIsNotSkippedWithAChangeOfOwner() throws IOException {
     sql.run(POSTGRES + "create table t(a int); alter table only public.t add b int, add c int;");
     sql.run(POSTGRES + "alter table t alter c set statistics 9, owner to ada;");
-    sql.failure(POSTGRES + "alter table t add unique (c), owner to ada;");
+    sql.failure(POSTGRES + "alter table t add exclude (c with =), owner to ada;");
+    sql.run(POSTGRES + "alter table t add unique (c), owner to ada;");
+    assertRefused("insert into t(c) values (1), (1)", "23505");
   }
 
   @Test
@@ -180,22 +184,22 @@ class ForeignDumpTest {
         """);
     String add = POSTGRES + "ALTER TABLE ONLY public.t ADD FOREIGN KEY ";
     sql.run(add + "(c, b) REFERENCES public.p(c, b);");
-    assertTrue(sql.failure(add + "(c) REFERENCES public.p(c);").contains("90057"));
-    assertTrue(sql.failure("insert into t(a) values (1)").contains("23506"));
-    assertTrue(sql.failure("insert into t(b, c) values (1, 2)").contains("23506"));
+    assertTrue(sql.failure(add + "(c) REFERENCES public.p(c);").contains("42830"));
+    assertTrue(sql.failure("insert into t(a) values (1)").contains("23503"));
+    assertTrue(sql.failure("insert into t(b, c) values (1, 2)").contains("23503"));
   }
 
   @Test
   void theOldSpellingOfCurrentDateIsUnderstood() throws IOException {
     sql.run(POSTGRES + "CREATE TABLE t (id int, d date DEFAULT ('now'::text)::date NOT NULL);");
-    assertTrue(sql.run(".schema t").contains("DEFAULT CURRENT_DATE"));
+    assertTrue(sql.run(".schema t").contains("DEFAULT ('now'::text)::date"));
+    assertEquals("t\n", rows("insert into t(id) values (1) returning d = current_date"));
   }
 
   @Test
   void aPgDumpLoadsWithItsValuesConstraintsAndSequences() throws IOException {
-    sql.run(resource("shop-copy.sql"));
+    assertEquals("", sql.run(resource("shop-copy.sql")));
     String notices = sql.errors();
-    assertTrue(notices.contains("skipped SET lock_timeout = 0"), notices);
     assertTrue(notices.contains("skipped GRANT SELECT"), notices);
     assertFalse(notices.contains("skipped CREATE INDEX"), notices);
 
@@ -203,20 +207,20 @@ class ForeignDumpTest {
         "\"one\r\ntwo\tthree \\ \\N\"\n\"\"\n\"x\n\\.\n.quit\n-- public.y; 😀\"\n",
         rows("select lines from address order by id"));
     assertEquals(
-        "0x00,6.00,,\naxe,0.00,NaN,0x\nsaw,23.99,1.1,0x00ff5c\n",
+        "0x00,6.00,,\naxe,0.00,NaN,\\x\nsaw,23.99,1.1,\\x00ff5c\n",
         rows("select sku, gross, weight, photo from product order by sku"));
     assertEquals(
-        "TRUE,2024-03-31 01:30:00.25+00,\"{\"\"a\"\":[1,\"\"x\\ny\"\"]}\"\n",
+        "t,2024-03-31 01:30:00.25+00,\"{\"\"a\"\": [1, \"\"x\\ny\"\"]}\"\n",
         rows("select is_active, joined, settings from customer where id = 1"));
     assertEquals(
-        "07:30:00.5,51.05\n,-Infinity\n,1.0E-300\n",
+        "07:30:00.5,51.05\n,-Infinity\n,1e-300\n",
         rows("select opens, latitude from warehouse order by id"));
     assertEquals("12\n", rows("select lines from revenue where total = 599.7"));
 
     assertEquals("3\n", rows("insert into customer(email) values ('c@d') returning id"));
-    assertEquals("TRUE\n", rows("insert into address(customer) values (3) returning id > 3"));
+    assertEquals("t\n", rows("insert into address(customer) values (3) returning id > 3"));
     assertEquals(
-        "TRUE\n",
+        "t\n",
         rows(
             "insert into \"Order\"(customer, placed) values (1, now()) returning id > 1020 and id % 10 = 0"));
     assertEquals("501\n", rows("select nextval('invoice_number')"));
@@ -274,15 +278,15 @@ class ForeignDumpTest {
   void anSqliteDumpLoads() throws IOException {
     sql.run(resource("music-sqlite.sql"));
     assertEquals(
-        "AC/DC,0.1234567890123,0x00ff,TRUE\n\"one\r\ntwo \\n it's\",Infinity,0x74657874,FALSE\n",
+        "AC/DC,0.1234567890123,\\x00ff,t\n\"one\r\ntwo \\n it's\",Infinity,\\x74657874,f\n",
         rows("select name, rating, photo, active from Artist order by ArtistId"));
     assertEquals(
         "0.99,5000000000,2\n", rows("select price, bytes, twice from track where album = 1"));
     assertEquals("First; [best],AC/DC\n", rows("select * from titles order by 1 limit 1"));
     assertEquals("8\n", rows("insert into Artist(name) values ('new') returning ArtistId"));
     assertEquals(
-        "TRUE\n", rows("insert into Album(Title, ArtistId) values ('', 8) returning AlbumId > 4"));
-    assertRefused("insert into Album(Title, ArtistId) values ('', 7)", "23506");
+        "t\n", rows("insert into Album(Title, ArtistId) values ('', 8) returning AlbumId > 4"));
+    assertRefused("insert into Album(Title, ArtistId) values ('', 7)", "23503");
     sql.run("delete from Album where AlbumId = 4");
     assertEquals("1\n", rows("select count(*) from track"));
   }
@@ -290,17 +294,16 @@ class ForeignDumpTest {
   @Test
   void unsupportedFeaturesAreNamed() throws IOException {
     sql.run("create table t(a text)");
-    assertRefused(POSTGRES + "CREATE POLICY own ON public.t;", "line 2: POLICY is not");
+    assertRefused(POSTGRES + "CREATE POLICY own ON public.t;", "POLICY is not");
     assertRefused(
         POSTGRES + "CREATE PROCEDURE f() AS $_$ a; $$ b; $_$;", "PROCEDURE is not supported");
     assertRefused(
-        POSTGRES + "CREATE UNIQUE INDEX i ON public.t USING btree (soundslike(a));",
-        "on an expression");
+        POSTGRES + "CREATE UNIQUE INDEX i ON public.t USING btree (soundslike(a));", "soundslike");
     assertRefused(
         POSTGRES + "CREATE TABLE u (a int) PARTITION BY HASH (a);", "PARTITION BY is not");
     assertRefused("SET client_encoding = 'SJIS';", "--encoding=UTF8");
     assertRefused("SET standard_conforming_strings = off;", "backslashes");
-    assertRefused("COPY other.t FROM stdin;\n\\.\n", "other.t");
+    assertRefused("COPY other.t FROM stdin;\n\\.\n", "other");
     assertRefused(SQLITE + "CREATE TABLE v(a, b text);", "a column without a type (a)");
   }
 
@@ -328,10 +331,38 @@ class ForeignDumpTest {
   void aPgDumpIgnoresTheSessionsSearchPathAndSkipsAnUnsupportedIndex() throws IOException {
     sql.run(
         "create schema app; create table t(n int); create table app.t(n int); set search_path to app, public;\n"
-            + POSTGRES
+            + PG_DUMP
             + "DROP TABLE public.t; CREATE TABLE public.u (j jsonb); CREATE INDEX b ON public.u USING spgist (((j ->> 'x'::text)));");
     assertTrue(sql.errors().contains("skipped CREATE INDEX b"));
-    assertEquals("0\n", rows("select count(*) from app.t, public.u"));
+    assertEquals("0\n", rows("select count(*) from t, u"));
+  }
+
+  @Test
+  void aRowOfCopyMayReferenceAMuchLaterOne() throws IOException {
+    sql.run("create table t(id int primary key, up int references t)");
+    sql.run(
+        IntStream.rangeClosed(1, BulkInsert.ROWS_MAX + 1)
+            .mapToObj(id -> id + "\t" + (BulkInsert.ROWS_MAX + 1) + "\n")
+            .collect(Collectors.joining("", "COPY t FROM stdin;\n", "\\.\n")));
+    assertEquals("5001\n", rows("select count(*) from t"));
+  }
+
+  @Test
+  void sqliteNamesAndTruthValuesKeepTheirMeaning() throws IOException {
+    sql.run(
+        SQLITE
+            + """
+            CREATE TABLE [Log](user TEXT, "Order" INT, ok BOOLEAN DEFAULT (1), day DATE DEFAULT '');
+            INSERT INTO Log VALUES('ada',1.0,1,'');
+            INSERT INTO Log VALUES(X'626f62',-2,0,'2024-01-31 00:00:00');
+            CREATE UNIQUE INDEX one ON Log(lower(user) DESC) WHERE ok == 1;
+            CREATE INDEX nocase ON Log(user COLLATE NOCASE);
+            CREATE VIEW Who AS SELECT user, `order` FROM LOG WHERE ok = 0;
+            COMMIT;
+            """);
+    assertTrue(sql.errors().contains("skipped CREATE INDEX nocase"), sql::errors);
+    assertEquals("bob,-2\n", rows("select * from who"));
+    assertRefused("insert into log values ('ADA')", "23505");
   }
 
   @Test
@@ -348,7 +379,8 @@ class ForeignDumpTest {
   void aBadRowIsNamedByItsLineAndEndsTheLoadThere() throws IOException {
     sql.run("set meridian.copy = pieces; create table t(n int primary key)");
     assertRefused(
-        "COPY t (n) FROM stdin;\n1\n2\nx\n3\n\\.\ndrop table t;", "line 4: 'x' in column n");
+        "COPY t (n) FROM stdin;\n1\n2\nx\n3\n\\.\ndrop table t;",
+        "line 4: invalid input syntax for type integer: \"x\"");
     assertRefused(
         POSTGRES
             + "INSERT INTO t VALUES (4);\nINSERT INTO t VALUES (5), (1);\nINSERT INTO t VALUES (6);",
@@ -401,7 +433,7 @@ class ForeignDumpTest {
             INSERT INTO public.t(x, d) VALUES ('a%', '2024-01-01');
             """);
     assertEquals(
-        "2024-01-08 00:00:00,2024-01-01 01:30:00,TRUE,a\n",
+        "2024-01-08 00:00:00,2024-01-01 01:30:00,t,a\n",
         rows("select due, late, matches, word from v"));
   }
 
@@ -501,7 +533,7 @@ class ForeignDumpTest {
             """);
     sql.run("set time zone 'Asia/Tokyo'; insert into a(n) values (1);");
     assertEquals(
-        "FALSE,x,19,TRUE,TRUE\n",
+        "f,x,19,t,t\n",
         rows(
             "select ok, s, length(made), made = seen, abs(extract(epoch from made::timestamp)"
                 + " - extract(epoch from current_timestamp)) < 600 from a"));

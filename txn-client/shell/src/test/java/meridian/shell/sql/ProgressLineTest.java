@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.atomic.AtomicLong;
-import meridian.sql.h2.DdlBatching;
+import meridian.sql.engine.Steps;
 import org.junit.jupiter.api.Test;
 
 class ProgressLineTest {
@@ -17,7 +17,7 @@ class ProgressLineTest {
     var line = new ProgressLine(new PrintWriter(text), isTerminal, nanos::get);
     for (int rows = 1; rows <= 30; rows++) {
       nanos.addAndGet(400_000_000);
-      line.report(new DdlBatching.Progress("indexing t(a)", rows));
+      line.report(new Steps.Progress("indexing t(a)", rows));
     }
     line.clear();
     return text.toString();

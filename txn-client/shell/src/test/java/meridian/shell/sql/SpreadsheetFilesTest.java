@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import meridian.shell.RecordedOutput;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +29,7 @@ class SpreadsheetFilesTest {
   }
 
   @AfterEach
-  void close() throws SQLException {
+  void close() {
     sql.close();
   }
 
@@ -74,8 +73,8 @@ class SpreadsheetFilesTest {
   void aColumnShowsItsDecimalMark() throws IOException {
     gives("1.234~12.5~1234.5", "n;s~1,234;~12,5;~1\u202f234,5;", "");
     said("'1,234' in column n is read as 1.234");
-    gives("12000 1234~1 1234.5", "i;n~12.000;1.234~1;1.234,50 €", "");
-    gives("-1234.5~-2~-3~-4~15", "n~\"($1,234.50)\"~-$2~3-~−4~１５", "");
+    gives("12000 1234~1 1234.50", "i;n~12.000;1.234~1;1.234,50 €", "");
+    gives("-1234.50~-2~-3~-4~15", "n~\"($1,234.50)\"~-$2~3-~−4~１５", "");
     gives("1.234", "n~1.234", "");
     gives("-1234.5", "n~－１，２３４．５", "");
     gives("0.01234", "n;s~1,234E-2;", "");
@@ -213,7 +212,7 @@ class SpreadsheetFilesTest {
       recorded.run(
           """
           CREATE TABLE t (id INT PRIMARY KEY, "=a|b" TEXT, n DOUBLE PRECISION, ok BOOLEAN, b BYTEA, j JSON);
-          INSERT INTO t VALUES (-1, ' x,"y"|' || CHR(10), 'NaN', TRUE, X'00ff', JSON '{"k":[1]}');
+          INSERT INTO t VALUES (-1, ' x,"y"|' || CHR(10), 'NaN', TRUE, '\\x00ff', JSON '{"k":[1]}');
           INSERT INTO t (id, "=a|b") VALUES (2, ''), (3, '=表'), (40, 'z ');
           """);
       for (RowOutputMode mode : RowOutputMode.values()) {

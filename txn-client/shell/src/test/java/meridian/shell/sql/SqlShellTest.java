@@ -12,10 +12,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.client.Database;
@@ -25,7 +25,6 @@ import meridian.client.ReadOptions;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.exit.ExitCode;
-import meridian.jdbc.MeridianDriver;
 import meridian.model.ClusterEpoch;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
@@ -49,16 +48,16 @@ class SqlShellTest {
   private SqlShell shell;
 
   @BeforeEach
-  void open() throws SQLException {
+  void open() {
     shell = shell(false);
     run(
         "create table city(id int primary key, name varchar(20), area decimal(8,2));"
             + "insert into city values (1,'Zoë',1.5),(2,null,-2),(3,'a, \"b\"\n|',0)");
   }
 
-  private SqlShell shell(boolean keepsGoing) throws SQLException {
+  private SqlShell shell(boolean keepsGoing) {
     return new SqlShell(
-        MeridianDriver.connect(database),
+        ShellSession.Login.anonymous(database),
         ClusterCommands.NONE,
         RowOutputMode.TABLE,
         new AnsiStyle(false),
@@ -69,7 +68,7 @@ class SqlShellTest {
   }
 
   @AfterEach
-  void close() throws SQLException {
+  void close() {
     shell.close();
     database.close();
   }
@@ -111,7 +110,7 @@ class SqlShellTest {
         run(".mode json\n" + query));
     assertEquals("{\"n\":3}\n", run(".mode jsonl\nselect count(*) n from city;"));
     assertEquals(
-        "{\"count(*)\":3,\"max(id) + 1\":4,\"b\":2}\n",
+        "{\"count\":3,\"max(id) + 1\":4,\"b\":2}\n",
         run("select count(*), max(id) + 1, 2 b from city"));
     assertEquals("[]\n", run(".mode json\nselect * from city where id > 9;"));
     assertEquals(
@@ -130,7 +129,9 @@ class SqlShellTest {
     assertEquals("{\"1+1\":2}\n", run(".mode jsonl\nselect distinct 1+1;"));
     assertEquals("{\"1+1\":2}\n", run("select distinct on (area > 9) 1+1 from city"));
     assertEquals("{\"1+1\":2}\n", run("select 1+1 union select 2"));
-    assertEquals("{\"array[1,2][1] + 1\":2,\"2+2\":4}\n", run("select array[1,2][1] + 1, 2+2"));
+    assertEquals("{\"(array[1,2])[1] + 1\":2,\"2+2\":4}\n", run("select (array[1,2])[1] + 1, 2+2"));
+    assertEquals(
+        "{\"count(*)\":3,\"count(name)\":2}\n", run("select count(*), count(name) from city"));
     assertEquals("{\"1 is distinct from 2\":true}\n", run("select 1 is distinct from 2"));
   }
 
@@ -139,11 +140,11 @@ class SqlShellTest {
     assertTrue(run(".tables").contains("city  table"), out::toString);
     assertEquals(
         """
-        CREATE TABLE city(
-          id INTEGER NOT NULL,
-          name CHARACTER VARYING(20),
-          area DECIMAL(8, 2),
-          PRIMARY KEY(id)
+        CREATE TABLE city (
+            id integer NOT NULL,
+            name character varying(20),
+            area numeric(8,2),
+            CONSTRAINT city_pkey PRIMARY KEY (id)
         );
         """,
         run("\\d city"));
@@ -162,7 +163,8 @@ class SqlShellTest {
     assertEquals(
         ExitCode.FAILED, shell.runScript(new ByteArrayInputStream(script.getBytes(UTF_8)), ""));
     assertTrue(
-        err.toString().startsWith("error: line 2: Column \"nonsense\" not found"), err::toString);
+        err.toString().startsWith("error: line 2: column \"nonsense\" does not exist"),
+        err::toString);
     assertTrue(!out.toString().contains("2\n"), out::toString);
 
     err.getBuffer().setLength(0);
@@ -178,7 +180,7 @@ class SqlShellTest {
   }
 
   @Test
-  void goesOnAfterAnErrorWhereItIsTold() throws SQLException {
+  void goesOnAfterAnErrorWhereItIsTold() {
     try (SqlShell patient = shell(true)) {
       assertEquals(ExitCode.FAILED, patient.run("select 1/0; select 7 seven"));
       assertTrue(out.toString().contains("seven"), out::toString);
@@ -198,7 +200,7 @@ class SqlShellTest {
 
     run("set meridian.copy = pieces");
     assertEquals(ExitCode.FAILED, shell.run(".import " + quoted + " city"));
-    assertTrue(err.toString().contains("line 1693: Value too long"), err::toString);
+    assertTrue(err.toString().contains("line 1693: value too long"), err::toString);
     assertTrue(run("select count(*) n from city").endsWith("1693\n"));
     assertEquals(ExitCode.OK, shell.run("\\copy city from " + quoted + " --skip"));
     assertTrue(err.toString().contains("resuming after the first 1690 rows"), err::toString);
@@ -233,7 +235,7 @@ class SqlShellTest {
   void anImportBetweenOtherRowsFindsTheOneThatIsThereAlready(@TempDir Path folder)
       throws IOException {
     run("create table n(id int primary key, old boolean)");
-    run("insert into n select 2 * x, true from system_range(1, 2500)");
+    run("insert into n select 2 * x, true from generate_series(1, 2500) x");
     var text = new StringBuilder("id\n");
     for (int id = 1; id < 5_000; id += 2) {
       text.append(id == 3_001 ? 3_000 : id).append('\n');
@@ -259,7 +261,7 @@ class SqlShellTest {
 
   /// Simulates Ctrl-C while rows are being printed.
   @Test
-  void stopsPrintingWhenItIsTold() throws SQLException {
+  void stopsPrintingWhenItIsTold() {
     var stopping =
         new StringWriter() {
           @Override
@@ -271,7 +273,7 @@ class SqlShellTest {
     shell.close();
     shell =
         new SqlShell(
-            MeridianDriver.connect(database),
+            ShellSession.Login.anonymous(database),
             ClusterCommands.NONE,
             RowOutputMode.CSV,
             new AnsiStyle(false),
@@ -279,19 +281,20 @@ class SqlShellTest {
             false,
             new PrintWriter(stopping),
             new PrintWriter(err));
-    assertEquals(ExitCode.ABORTED, shell.run("select x as n from system_range(1, 1000)"));
+    assertEquals(ExitCode.ABORTED, shell.run("select x as n from generate_series(1, 1000) x"));
     assertEquals("n\n", stopping.toString());
   }
 
   @Test
   void importsBytesAndJsonAsWhatTheyAre(@TempDir Path folder) throws IOException {
-    run("create table kinds(id int primary key, j json, b varbinary(9), u uuid)");
+    run("create table kinds(id int primary key, j json, b bytea, u uuid)");
     String uuid = "8a51c6a4-0000-4000-8000-00000000cafe";
     String rows = "ID,J,B,U\n1,\"{\"\"a\"\":[1]}\",0x00ff," + uuid + "\n2,,,\n";
     Path file = Files.writeString(folder.resolve("kinds.csv"), rows);
     assertEquals(ExitCode.OK, shell.run(".import " + file + " kinds"), err::toString);
     assertEquals(
-        rows, run(".mode csv\nselect id \"ID\", j \"J\", b \"B\", u \"U\" from kinds order by id"));
+        rows.replace("0x", "\\x"),
+        run(".mode csv\nselect id \"ID\", j \"J\", b \"B\", u \"U\" from kinds order by id"));
     assertEquals(
         "{\"j\":{\"a\":[1]},\"u\":\"" + uuid + "\"}\n",
         run(".mode jsonl\nselect j, u from kinds where id = 1"));
@@ -301,7 +304,8 @@ class SqlShellTest {
   void dumpsAndChecks() {
     assertEquals("city: 3 rows, all well\n", run(".check"));
     String dump = run(".dump");
-    assertTrue(dump.contains("INSERT INTO city(id, name, area) VALUES\n(1,'Zoë',1.50),"), dump);
+    assertTrue(
+        dump.contains("INSERT INTO public.city (id, name, area) VALUES\n(1, 'Zoë', 1.50),"), dump);
     run("drop table city;" + dump);
     assertEquals(dump, run(".dump city"));
   }
@@ -323,9 +327,10 @@ class SqlShellTest {
   @Test
   void anImportThatAnotherHasOvertakenStops(@TempDir Path folder) throws Exception {
     Path file = Files.writeString(folder.resolve("n.csv"), "id\n");
-    var city = (TableDefinition) MetaCommands.named(shell.session().catalog(), "city");
-    var late = new ImportProgress(shell.session(), city, file, ImportOptions.of(false));
-    new ImportProgress(shell.session(), city, file, ImportOptions.of(false)).advance(() -> 5);
+    var city = (TableDefinition) MetaCommands.named(shell.catalog(), "city");
+    var transaction = new LoadTransaction(shell.sql());
+    var late = new ImportProgress(transaction, city, file, ImportOptions.of(false));
+    new ImportProgress(transaction, city, file, ImportOptions.of(false)).advance(() -> 5);
     assertThrows(ShellError.class, () -> late.advance(() -> shell.run("delete from city")));
     assertTrue(run("select count(*) n from city").endsWith("3\n"));
   }
@@ -395,7 +400,7 @@ class SqlShellTest {
   @Test
   void anImportReadsItsKeysAsOneRange(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\n" + "1\n".repeat(2_500));
-    run("create table numbers(n int)");
+    run("create table numbers(n int); select * from numbers"); // loads its statistics
     var sent = Collections.synchronizedMap(new LinkedHashMap<Long, String>());
     transport.lose(
         0,
@@ -408,13 +413,13 @@ class SqlShellTest {
         },
         reply -> false);
     run(".import " + file + " numbers");
-    // The import reads the table definitions and its saved progress; then takes a snapshot, reads
-    // the keys and the progress, and commits the rows.
-    assertEquals("Read Read " + "Read Read Read Commit", String.join(" ", sent.values()));
+    // The import reads the table definitions and its saved progress. COPY checks the table's
+    // stamp, takes a snapshot and reads the keys; then the progress is read, and the rows commit.
+    assertEquals("Read Read " + "Read Read Read Read Commit", String.join(" ", sent.values()));
   }
 
   @Test
-  void aScriptStopsAfterARecoveryThatLowersTheCatalogVersion() throws SQLException {
+  void aScriptStopsAfterARecoveryThatLowersTheCatalogVersion() {
     Catalog surviving = database.read(ReadOptions.STRICT, Catalog::read);
     CatalogFence.raise(database, new ClusterEpoch(0, 1, 900), List.of());
     shell.close();
@@ -443,31 +448,40 @@ class SqlShellTest {
   }
 
   @Test
-  void anOldDumpKeepsItsValues() {
-    run(
-        """
-        CREATE TABLE t(
-          d TIMESTAMP,
-          g INTEGER GENERATED ALWAYS AS ((EXTRACT(YEAR FROM "d") / 10) * 10)
-        );
-        INSERT INTO t(d) VALUES
-        (TIMESTAMP '2027-01-01 00:00:01.5');
-        CREATE VIEW v(g, s) AS
-        SELECT "g", EXTRACT(SECOND FROM "d") AS "s" FROM "t";
-        CREATE TABLE doc(j JSON);
-        INSERT INTO doc VALUES (JSON '[7,8]');
-        CREATE VIEW w(e) AS
-        SELECT "j"[1] AS "e" FROM "doc";
-        """);
-    assertEquals("g,s,e\n2020,1,7\n", run(".mode csv\nselect * from v, w;"));
+  void printsEachValueAsPsqlDoes() {
+    assertEquals(
+        "a,b,c,d,e,f\nt,\\x00ff,\"{1,NULL}\",1e-300,1 day 02:00:00,\"{\"\"a\"\": 1}\"\n",
+        run(
+            ".mode csv\nselect true a, '\\x00ff'::bytea b, array[1, null] c, 1e-300::float8 d,"
+                + " interval '1 day 2 hours' e, '{\"a\":1}'::jsonb f"));
+    assertEquals("{\"j\":[1, 2]}\n", run(".mode jsonl\nselect E'[1,\\n2]'::json j"));
+    assertEquals("1\tZoë\n", run("copy (select id, name from city where id = 1) to stdout"));
   }
 
   @Test
-  void anExtractOfAnEditedDumpCausesANotice() {
-    run("CREATE TABLE t(d DATE CHECK (EXTRACT(MONTH FROM \"d\") / 2 = 1));");
-    assertTrue(err.toString().contains("by YEAR(d)"), err::toString);
-    String dump = run(".dump t");
-    run("drop table t;\n" + dump);
-    assertEquals("", err.toString());
+  void showsNoticesAndTheDetailsOfAnError() {
+    run("do $$begin raise notice 'hello'; end$$");
+    assertEquals("notice: hello\n", err.toString());
+    assertEquals(ExitCode.FAILED, shell.run("insert into city values (1)"));
+    assertTrue(err.toString().contains("(23505)\ndetail: Key (id)=(1)"), err::toString);
+  }
+
+  @Test
+  void aFailedTransactionAcceptsOnlyItsEnd() {
+    assertEquals(ExitCode.FAILED, shell.run("begin; delete from city; select 1 / 0"));
+    assertEquals(ExitCode.FAILED, shell.run("select 1"));
+    assertTrue(err.toString().contains("hint: end it with ROLLBACK"), err::toString);
+    assertEquals("n\n3\n", run("rollback;\n.mode csv\nselect count(*) n from city"));
+  }
+
+  @Test
+  void ctrlCEndsAComputation() throws Exception {
+    var code = CompletableFuture.supplyAsync(() -> shell.run("do $$begin loop end loop; end$$"));
+    while (!code.isDone()) {
+      shell.cancel();
+      Thread.onSpinWait();
+    }
+    assertEquals(ExitCode.ABORTED, code.get());
+    assertEquals("error: cancelled\n", err.toString());
   }
 }

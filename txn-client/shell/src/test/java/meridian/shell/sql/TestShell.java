@@ -8,14 +8,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.sql.SQLException;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.exit.ExitCode;
-import meridian.jdbc.MeridianDriver;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
 
@@ -29,10 +27,10 @@ final class TestShell implements AutoCloseable {
   private final StringWriter err = new StringWriter();
   private final SqlShell shell;
 
-  TestShell(boolean keepsGoing) throws SQLException {
+  TestShell(boolean keepsGoing) {
     shell =
         new SqlShell(
-            MeridianDriver.connect(database),
+            ShellSession.Login.anonymous(database),
             ClusterCommands.NONE,
             RowOutputMode.CSV,
             new AnsiStyle(false),
@@ -65,9 +63,18 @@ final class TestShell implements AutoCloseable {
     return errors();
   }
 
+  /// The output of the last script.
+  String output() {
+    return out.toString();
+  }
+
   /// The errors and notices of the last script.
   String errors() {
     return err.toString();
+  }
+
+  Database database() {
+    return database;
   }
 
   SqlShell shell() {
@@ -75,7 +82,7 @@ final class TestShell implements AutoCloseable {
   }
 
   @Override
-  public void close() throws SQLException {
+  public void close() {
     shell.close();
     database.close();
   }

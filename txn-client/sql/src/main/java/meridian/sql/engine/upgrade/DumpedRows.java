@@ -1,0 +1,91 @@
+package meridian.sql.engine.upgrade;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import meridian.sql.engine.schema.FormerStrings;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
+import org.jspecify.annotations.Nullable;
+
+/// Translates an INSERT in the dump of an earlier release. Each of H2's literals becomes a string,
+/// which the type of its column then reads.
+record DumpedRows(DumpedText text) {
+  /// A dumped statement can have more tokens than the engine accepts.
+  private static final int ROWS_PER_STATEMENT = 250;
+
+  /// H2 counts the years before 1 as astronomers do: 0 is 1 BC.
+  private static final Pattern EARLY_YEAR = Pattern.compile("(-\\d+|0+)(-\\d\\d-\\d\\d.*)");
+
+  /// Reads the statement from after INSERT INTO.
+  List<String> translate(Names names) {
+    Tokens in = text.in();
+    String head =
+        "INSERT INTO %s %s %s "
+            .formatted(
+                text.qualifiedName(names).sql(),
+                DumpedText.list(text.names()),
+                in.expectAny("OVERRIDING SYSTEM VALUE VALUES", "VALUES"));
+    List<String> rows = in.list(() -> String.join(",", in.enclosedList(this::value)));
+    in.expectEnd();
+    return rows.stream()
+        .gather(Gatherers.windowFixed(ROWS_PER_STATEMENT))
+        .map(some -> head + "(" + String.join("),\n(", some) + ")")
+        .toList();
+  }
+
+  private String value() {
+    boolean isArray = text.in().is("ARRAY");
+    String value = constant();
+    if (value == null) {
+      return "NULL";
+    }
+    return FormerStrings.needsCall(value)
+        ? FormerStrings.call(value) + (isArray ? "::text[]" : "")
+        : Token.literal(value);
+  }
+
+  /// Returns the text form of the next literal, or null for NULL.
+  private @Nullable String constant() {
+    Tokens in = text.in();
+    if (in.take("NULL") || in.take("UNKNOWN")) {
+      return null;
+    }
+    if (in.take("ARRAY", "[")) {
+      List<String> elements = in.is("]") ? List.of() : in.list(this::element);
+      in.expect("]");
+      return elements.stream().collect(Collectors.joining(",", "{", "}"));
+    }
+    if (!in.takeAny("DATE", "TIMESTAMP WITH TIME ZONE", "TIMESTAMP").isEmpty()) {
+      return withEra(in.string());
+    }
+    if (!in.takeAny("TIME WITH TIME ZONE", "TIME", "UUID", "JSON").isEmpty()) {
+      return in.string();
+    }
+    String truth = in.takeAny("TRUE", "FALSE");
+    if (!truth.isEmpty()) {
+      return truth;
+    }
+    String sign = in.takeAny("-");
+    return switch (in.peek().category()) {
+      case NUMBER, STRING -> sign + in.next().value();
+      case BYTES -> "\\x" + in.next().value();
+      default -> throw in.expected("a literal");
+    };
+  }
+
+  private String element() {
+    String value = constant();
+    return value == null ? "NULL" : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
+
+  private static String withEra(String time) {
+    Matcher early = EARLY_YEAR.matcher(time);
+    return early.matches()
+        ? "%04d%s BC".formatted(1 - Long.parseLong(early.group(1)), early.group(2))
+        : time;
+  }
+}
