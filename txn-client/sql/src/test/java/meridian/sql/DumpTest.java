@@ -12,9 +12,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.snapshot.SqlDumpWriter;
+import meridian.sql.catalog.Tablespaces;
+import meridian.sql.engine.dump.Dump;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,15 +52,15 @@ class DumpTest {
           source,
           "create table a(id int, x int not null, z int)",
           "create table b(y int)",
-          "alter table a alter column x set default (select max(y) from b)",
-          "alter table a alter column z set on update (select min(y) from b)",
-          "alter table a add check (x in (table b))",
+          "create function most() returns int language sql as 'select max(y) from b'",
+          "alter table a alter column x set default most()",
+          "alter table a alter column z set default (1 is not null)::int + 1",
           "insert into b values (1)",
           "insert into a(id) values (1)",
           "insert into b values (2)");
-      each(copy, dump(source, SqlDumpWriter::all).strip().split(";\n", -1));
-      each(copy, "insert into a(id) values (2)", "update a set id = id + 10");
-      assertEquals("3 2", rows(copy, "select sum(x), sum(z) from a"));
+      load(dump(source), copy);
+      each(copy, "insert into a(id) values (2)");
+      assertEquals("3 4", rows(copy, "select sum(x), sum(z) from a"));
     }
   }
 
@@ -71,21 +77,22 @@ class DumpTest {
         "create view v as select m, 'ok'::mood k, '::1'::inet i, id from t",
         "create view by_array as select array[id, 1] k, count(*) n from t group by array[id, 1]",
         "insert into t(v) values ('a')");
-    TableDefinition table = a.unwrap(SqlSession.class).catalog().table("t").orElseThrow();
     assertEquals(
-        "[serial, bigserial, varchar, varchar array, json, timestamp(6), ]", declaredTypes(table));
-    var dumps = new ArrayList<>(List.of(dump(a, SqlDumpWriter::all)));
+        "integer;bigint;character varying;character varying[];json;timestamp(6) without time zone;mood",
+        declaredTypes(a));
+    var dumps = new ArrayList<>(List.of(dump(a)));
     for (int i = 0; i < 2; i++) {
       try (var store = new Local(1_000);
           Connection copy = store.connect()) {
-        each(copy, dumps.getLast().strip().split(";\n", -1));
-        TableDefinition copied = copy.unwrap(SqlSession.class).catalog().table("t").orElseThrow();
-        assertEquals(declaredTypes(table), declaredTypes(copied));
+        load(dumps.getLast(), copy);
+        TableDefinition copied = copy.unwrap(Session.class).catalog().table("t").orElseThrow();
+        assertEquals(declaredTypes(a), declaredTypes(copy));
         assertEquals("hash", copied.indexNamed("by_v").orElseThrow().declared().method());
         assertEquals("ok", rows(copy, "select k from v where k > 'sad'"));
-        dumps.add(dump(copy, SqlDumpWriter::all));
+        dumps.add(dump(copy));
       }
     }
+    assertEquals(dumps.get(0), dumps.get(1));
     assertEquals(dumps.get(1), dumps.get(2));
     assertTrue(dumps.get(2).matches("(?s).*INCREMENT BY 5.*varchar_pattern_ops.*"), dumps.get(2));
   }
@@ -100,14 +107,17 @@ class DumpTest {
         "insert into c values (1)");
     try (var store = new Local(1_000);
         Connection copy = store.connect()) {
-      each(copy, dump(a, SqlDumpWriter::all).strip().split(";\n", -1));
+      load(dump(a), copy);
       each(copy, "begin", "update p set id = 2", "update p set id = 1");
       assertEquals("23503", Local.state(copy, "delete from p"));
     }
   }
 
-  private static String declaredTypes(TableDefinition table) {
-    return table.columns().stream().map(column -> column.declared().type()).toList().toString();
+  private static String declaredTypes(Connection c) throws SQLException {
+    return rows(
+        c,
+        "select format_type(atttypid, atttypmod) from pg_attribute where attrelid = 't'::regclass"
+            + " and attnum > 0 order by attnum");
   }
 
   @Test
@@ -121,12 +131,13 @@ class DumpTest {
           "create table a(x int)",
           "create table b(y int)",
           "create view v as select y from b",
-          "alter table a add check (x in (select y from v))",
+          "create function known(n int) returns boolean language sql as 'select n in (table v)'",
+          "alter table a add check (known(x))",
           "insert into b values (1)",
           "insert into a values (1)");
-      each(copy, dump(source, SqlDumpWriter::all).strip().split(";\n", -1));
+      load(dump(source), copy);
       assertEquals("1", rows(copy, "select x from a"));
-      assertEquals("23513", Local.state(copy, "insert into a values (2)"));
+      assertEquals("23514", Local.state(copy, "insert into a values (2)"));
     }
   }
 
@@ -135,23 +146,22 @@ class DumpTest {
     each(
         a,
         "create table t(id int generated always as identity primary key, a int default 3, b int"
-            + " generated always as (a + 1), c text, d timestamp with time zone, e double precision,"
-            + " f varbinary(9), g json, h boolean, i decfloat, up int references t)",
-        "insert into t(c,d,e,f,g,h,i) values ('it''s\n\u0000é;','2024-01-01 00:00:00+02:00',1.5,x'00',"
+            + " generated always as (a + 1) stored, c text, d timestamp with time zone, e double precision,"
+            + " f bytea, g json, h boolean, i numeric, up int references t)",
+        "insert into t(c,d,e,f,g,h,i) values ('it''s\né;','2024-01-01 00:00:00+02:00',1.5,'\\x00',"
             + "json '{\"a\":1}',true,1E100),(null,null,null,null,null,null,null)",
         "create unique index u on t(c)",
         "create view v as select c from t where a > 1",
         "create sequence s start with 5 increment by 2");
-    assertEquals("5", rows(a, "select next value for s"));
+    assertEquals("5", rows(a, "select nextval('s')"));
     String dump = dump(a);
     try (var other = new Local(2);
         Connection c = other.connect()) {
       load(dump, c);
-      assertEquals(
-          dump.replaceAll("RESTART WITH \\d+", ""), dump(c).replaceAll("RESTART WITH \\d+", ""));
+      assertEquals(dump, dump(c));
       each(c, "insert into t(a) values (8)");
       assertEquals("3", rows(c, "select count(*) from t"));
-      assertTrue(Integer.parseInt(rows(c, "select next value for s")) > 5);
+      assertTrue(Integer.parseInt(rows(c, "select nextval('s')")) > 5);
     }
   }
 
@@ -165,7 +175,7 @@ class DumpTest {
         "create view rounded as select round(n, 2) a, round(id, 1) b, trunc(n / 3, 2) c, 1 / (round(id * 1.5, 2)) e, round(avg(id) over (), 2) || '%' f from t",
         "create view shares as select round(n, 2) / 3 a, trunc(n, 2) / id b, 3 / round(n, 2) c, round(id, 2) / 3 d, round(id * 1.555, 2) / 3 e, 2 * round(n, 2) / 3 f from t",
         "create table stay(a date, b date, z timestamptz, n numeric(6, 2) check (round(n, 2) > 0), check (b - a < 30))",
-        "create view nights as select b - a c, (b - a) / 7 d, extract(day from b - a) e, b - a > interval '1' day f, z + interval '1 day' g, z + interval '24 hours' h from stay",
+        "create view nights as select b - a c, (b - a) / 7 d, b - a > 1 f, z + interval '1 day' g, z + interval '24 hours' h from stay",
         "create table totals as select sum(n) total from t",
         "create table note(s text, p text)",
         "create view parsed as select s::timestamptz a, s::timestamp c, substring(s from p) b from note",
@@ -182,13 +192,13 @@ class DumpTest {
   void dateFieldsKeepTheirMeaning() throws SQLException {
     each(
         a,
-        "create table t(d timestamp check (month(d) / 2 = 1), g numeric(5, 1) generated always as (year(d) / 10))",
+        "create table t(d timestamp check (extract(month from d)::int / 2 = 1), g numeric(5, 1) generated always as (extract(year from d)::int / 10) stored)",
         "insert into t(d) values ('2024-03-09 10:11:12.5')",
-        "create view v as select g, second(d) s, iso_year(d) / 10 y, (extract(year from d) / 10)::float e, 'EXTRACT(DAY FROM d)' x from t");
+        "create view v as select g, extract(second from d) s, extract(isoyear from d)::int / 10 y, (extract(year from d) / 10)::float e, 'EXTRACT(DAY FROM d)' x from t");
     try (var other = new Local(2);
         Connection c = other.connect()) {
       load(dump(a), c);
-      assertEquals("202.0 12 202 202.4 EXTRACT(DAY FROM d)", rows(c, "select * from v"));
+      assertEquals("202.0 12.500000 202 202.4 EXTRACT(DAY FROM d)", rows(c, "select * from v"));
     }
   }
 
@@ -209,12 +219,13 @@ class DumpTest {
       each(c, "insert into later(n) values (3)");
       assertEquals("3", rows(c, "select count(*) from later"));
       assertEquals("100;105;110", rows(c, "select id from fifth order by id"));
-      assertEquals("90006", Local.state(c, "insert into fifth(n) values (4)"));
+      assertEquals("2200H", Local.state(c, "insert into fifth(n) values (4)"));
     }
     try (var other = new Local(2);
         Connection c = other.connect()) {
-      var later = (TableDefinition) a.unwrap(SqlSession.class).catalog().named("later").get();
-      load(dump(a, dump -> dump.one(later)), c);
+      var text = new StringWriter();
+      Dump.one(local.database(), DatabaseId.DEFAULT, "later", new PrintWriter(text));
+      load(text.toString(), c);
       each(c, "insert into later(n) values (3)");
       assertEquals("3", rows(c, "select count(*) from later"));
     }
@@ -233,16 +244,14 @@ class DumpTest {
       each(next, "alter table t add column more int", "create table another(id int)");
     }
     String dump = dump(a);
-    assertTrue(dump.contains("COMMENT ON TABLE t IS 'it''s ours';\n"), dump);
-    assertTrue(dump.contains("COMMENT ON COLUMN t.n IS 'how many';\n"), dump);
-    assertTrue(dump.contains("COMMENT ON VIEW v IS 'seen';\n"), dump);
+    assertTrue(dump.contains("COMMENT ON TABLE public.t IS 'it''s ours';\n"), dump);
+    assertTrue(dump.contains("COMMENT ON COLUMN public.t.n IS 'how many';\n"), dump);
+    assertTrue(dump.contains("COMMENT ON VIEW public.v IS 'seen';\n"), dump);
     try (var other = new Local(2);
         Connection c = other.connect()) {
       load(dump, c);
       assertEquals(dump, dump(c));
     }
-    each(a, "create sequence s");
-    assertEquals("HYC00", Local.state(a, "comment on sequence s is 'kept nowhere'"));
   }
 
   /// Together, the rows exceed a transaction's write limit.
@@ -251,7 +260,7 @@ class DumpTest {
   void largeRowsComeBackToo() throws SQLException {
     each(a, "create table big(id int primary key, fill text)");
     for (int i = 0; i < 15; i += 5) {
-      String some = "system_range(" + i + ", " + (i + 4) + ")";
+      String some = "generate_series(" + i + ", " + (i + 4) + ") x";
       each(a, "insert into big select x, repeat('x', 900000) from " + some);
     }
     try (var other = new Local(100);
@@ -262,28 +271,11 @@ class DumpTest {
   }
 
   private static void load(String dump, Connection c) throws SQLException {
-    for (String statement : dump.split(";\n", -1)) {
-      if (!statement.isBlank()) {
-        each(c, statement);
-      }
-    }
-  }
-
-  private interface What {
-    void write(SqlDumpWriter dump) throws SQLException;
+    each(c, dump.strip().split(";\n", -1));
   }
 
   private static String dump(Connection c) throws SQLException {
-    return dump(c, dump -> dump.all());
-  }
-
-  private static String dump(Connection c, What what) throws SQLException {
-    var text = new StringWriter();
-    var out = new PrintWriter(text);
-    c.unwrap(SqlSession.class)
-        .upkeep()
-        .withSnapshot((then, engine) -> what.write(new SqlDumpWriter(engine, then, out)));
-    return text.toString();
+    return Dump.text(c.unwrap(Database.class), DatabaseId.DEFAULT);
   }
 
   @Test
@@ -297,16 +289,50 @@ class DumpTest {
           "create table a(x int[])",
           "create index i on a using gin(x)",
           "insert into a values ('{1}')",
-          "create view v as select 0 as n",
+          "create view v as select 0::bigint as n",
           "create materialized view m(n) as select count(*) from a",
           "create index j on m(n)",
           "create or replace view v as select n from m");
-      each(copy, dump(source, SqlDumpWriter::all).strip().split(";\n", -1));
-      each(copy, "insert into a select array[x] from generate_series(1, 2500)");
+      load(dump(source), copy);
+      each(copy, "insert into a select array[x] from generate_series(1, 2500) x");
       assertEquals("1", rows(copy, "select n from v"));
       each(copy, "refresh materialized view m", "drop index j");
       assertEquals("2501", rows(copy, "select n from v"));
       assertEquals("a 2501 rows, all well", rows(copy, "check table a"));
+    }
+  }
+
+  @Test
+  void placementExpiryAndTriggersAreRestored() throws SQLException {
+    each(
+        a,
+        "create tablespace eu with (regions = 'belgium')",
+        "create schema app",
+        "create table app.audit(id int primary key, ends timestamptz) tablespace eu",
+        "create index on app.audit(ends)",
+        "alter table app.audit set expiry (ends)",
+        "create table member(home text, id int, mail text, primary key (home, id),"
+            + " unique (mail) using index tablespace pg_default) with (tablespace_column = 'home')",
+        "create table product(id int primary key) with (replicated = true)",
+        "create function log() returns trigger language plpgsql as"
+            + " 'begin insert into app.audit values (new.id); return new; end'",
+        "create trigger logged after insert on member for each row execute function log()",
+        "create trigger silent after insert on member for each row execute function log()",
+        "alter table member disable trigger silent",
+        "insert into member values ('eu', 1, 'ada')");
+    try (var other = new Local(2);
+        Connection c = other.connect()) {
+      load(dump(a), c);
+      assertEquals(dump(a), dump(c));
+      each(c, "insert into member values ('eu', 2, 'bob')");
+      assertEquals("1;2", rows(c, "select id from app.audit order by id"));
+      Catalog restored = c.unwrap(Session.class).catalog();
+      assertEquals(
+          List.of("eu", "by column home", "replicated in pg_default, eu"),
+          restored.all(TableDefinition.class).stream()
+              .map(new Tablespaces(restored)::describe)
+              .toList());
+      assertEquals("ends", ExpiryPolicy.all(restored).getFirst().column().name());
     }
   }
 
@@ -324,12 +350,8 @@ class DumpTest {
               }
             }
           };
-      c.unwrap(SqlSession.class)
-          .upkeep()
-          .withSnapshot(
-              (then, engine) ->
-                  assertThrows(
-                      MeridianException.class, () -> new SqlDumpWriter(engine, then, out).all()));
+      assertThrows(
+          MeridianException.class, () -> Dump.all(other.database(), DatabaseId.DEFAULT, out));
     }
   }
 }

@@ -11,8 +11,8 @@ import java.time.LocalDate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Tests cases that `RecordedAnswersTest` cannot record: parameters, refusals, and names that
-/// PostgreSQL reserves.
+/// Tests everyday statements through JDBC, above all those with parameters. The expected results
+/// are PostgreSQL's.
 class EverydayTest extends Cases {
   @Test
   void aParameterBesideJsonOrBytesIsReadAsSuch() throws SQLException {
@@ -20,7 +20,7 @@ class EverydayTest extends Cases {
     gives("1 changed", "update t set j = coalesce(?, j), b = coalesce(?, b)", "{\"a\":1}", "\\x41");
     gives("1 41", "select j->>'a', encode(b, 'hex') from t");
     gives("1 changed", "update t set j = case when b is null then j else ? end", "{\"a\":2}");
-    gives("{\"a\":2,\"b\":3}", "select j || ? from t", "{\"b\":3}");
+    gives("{\"a\": 2, \"b\": 3}", "select j || ? from t", "{\"b\":3}");
     gives("41", "delete from t where b > ? returning encode(b, 'hex')", "\\x40");
   }
 
@@ -37,38 +37,37 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void whatH2WouldAnswerWronglyIsCorrectedOrRefused() throws SQLException {
+  void rareFormsHavePostgresResults() throws SQLException {
     run("create table a(id int primary key, d date)", "create table b(id int, n int)");
     gives("0", "select count(b.*) from a left join b on a.id = b.id");
     gives("0", "select count(b.*) from a join b on a.id = b.id");
     gives("0 changed", "update a set id = b.n from b join b c on c.n = b.n where b.id = a.id");
-    fails("0A000", "one statement for each", "alter table b rename to x, add y int");
+    fails("42601", "syntax error", "alter table b rename to x, add y int");
     gives("01", "select to_char(interval '1 hour', 'HH24')");
-    fails("0A000", "weeks", "select to_date('2024-10', 'IYYY-IW')");
+    gives("2024-03-04", "select to_date('2024-10', 'IYYY-IW')");
     run("set search_path to other");
-    fails("90079", "other", "create table z(n int)");
+    fails("3F000", "no schema", "create table z(n int)");
     run("set search_path to public");
-    fails("22007", "YYYY-MM-DD", "insert into a values (1, ?)", "04-03-21");
-    fails("22007", "YYYY-MM-DD", "select * from a where d > '04-03-21'");
-    fails("22007", "YYYY-MM-DD", "select '04-03-21'::date");
+    gives("1 changed", "insert into a values (1, ?)", "04-03-21");
+    gives("1 2021-04-03", "select * from a where d >= '04-03-21'");
   }
 
   @Test
-  void ambiguousOrEndlessExpressionsAreRefused() throws SQLException {
+  void unusualArgumentsAreReadAndEndlessQueriesRefused() throws SQLException {
     run(
         "create table t(a int primary key, b int, z timestamptz)",
         "insert into t(a) values (1), (2)");
-    fails("0A000", "MINUTE", "select extract(mm from z) from t");
-    fails("0A000", "IST", "update t set z = ?", "2024-07-15 12:00:00 IST");
+    gives("2 changed", "update t set z = ?", "2024-07-15 12:00:00 IST");
+    gives("10 0;10 0", "select extract(h from z at time zone 'UTC'), extract(mm from z) from t");
     for (String call : List.of("ntile(null)", "lead(a, b)", "nth_value(a, b)")) {
-      fails("0A000", "COALESCE", "select " + call + " over (order by a) from t");
+      gives("null;null", "select " + call + " over (order by a) from t");
     }
     gives("1;2", "select sum(a) over (rows unbounded preceding exclude ties) from t");
     String recursive =
         "with recursive r(n) as (select 1 union all select %s) select count(*) from r";
     for (String term :
         List.of("max(n) from r", "r.n from r, r s", "a from t left join r on n = a")) {
-      fails("42P19", "would not end", recursive.formatted(term));
+      fails("42P19", "recursive", recursive.formatted(term));
     }
     gives("2", recursive.formatted("a from r join t on a = n + 1"));
   }
@@ -77,7 +76,7 @@ class EverydayTest extends Cases {
   void aVolatileQueryIsEvaluatedOnce() throws SQLException {
     run("create table t(id int primary key)", "create sequence s");
     String with = "with r as (select random() as x) ";
-    run("insert into t select x from system_range(11, 40)");
+    run("insert into t select x from generate_series(11, 40) x");
     for (String query :
         List.of(
             "select count(distinct x) from (select x from r union all select x from r) u",
@@ -95,10 +94,10 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void aDefaultNameOfSeveralConstraintsIsRefused() throws SQLException {
+  void checksOfOneColumnAreNumbered() throws SQLException {
     run("create table t(a int check (a > 0), check (a < 9))");
-    fails("0A000", "CONSTRAINT_", "alter table t drop constraint if exists t_a_check");
-    fails("0A000", "CONSTRAINT_", "alter table t drop constraint if exists t_a_check1");
+    run("alter table t drop constraint t_a_check", "insert into t values (0)");
+    fails("23514", "t_a_check1", "insert into t values (9)");
   }
 
   @Test
@@ -109,62 +108,32 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void aTableStoresNoAddedFunctionThatDependsOnTheSession() {
-    fails("0A000", "format", "create table t(s text check (format('%s', s) <> ''))");
-    fails("0A000", "to_timestamp", "create table t(n int check (to_timestamp(n) is not null))");
+  void onlyACheckMayDependOnTheSession() throws SQLException {
+    run("create table t(s text check (format('%s', s) <> ''))");
+    fails("23514", "t_s_check", "insert into t values ('')");
+    fails(
+        "42P17", "", "create table u(s text, f text generated always as (format('%s', s)) stored)");
   }
 
   @Test
   void namesThatLookLikeTranslatedWordsStayNames() throws SQLException {
     run(
-        "create table mod(id int primary key, isnull boolean, time time)",
-        "create index on mod(isnull, id)",
+        "create table mod(id int primary key, \"isnull\" boolean, time time)",
+        "create index on mod(\"isnull\", id)",
         "insert into mod(id, time) values (1, '10:00:00.5')",
         "alter table mod rename column time to clock");
-    gives("null 10:00:00.5", "select isnull, clock from mod");
+    gives("null 10:00:00.5", "select \"isnull\", clock from mod");
     gives("1 2", "select * from (select 1, 2) mod(a, b)");
     gives("1", "with concat(a) as (select 1) select * from concat");
   }
 
   @Test
-  void deeplyNestedBranchesAreTranslatedQuickly() throws SQLException {
+  void deeplyNestedBranchesAreBoundQuickly() throws SQLException {
     String cases = "case when false then 'a' else ".repeat(40) + "'z'" + " end".repeat(40);
     String calls = "coalesce(".repeat(40) + "null" + ", 'z')".repeat(40);
     assertTimeoutPreemptively(
         Duration.ofSeconds(30), () -> gives("z z", "select " + cases + ", " + calls));
     gives("1.5", "select 1.5" + " % 7".repeat(40));
-  }
-
-  /// The expected values are those that the previous release stores.
-  @Test
-  void aTableKeepsTheFormatsOfEarlierReleases() throws SQLException {
-    run(
-        "create table t(id int primary key, n numeric(4, 2), s text, to_date date default"
-            + " to_date('024-02-03', 'YYY-MM-DD'), code text generated always as (to_char(n,"
-            + " '9.99')) stored unique, label text generated always as (to_char(to_date(s,"
-            + " 'YYY-MM-DD'), 'FMDD Month YYYY')) stored, check (to_date(s, 'YYY-MM-DD') < to_date))",
-        "insert into t(id, n, s) values (1, 44, '024-01-02')",
-        "alter table t add check (to_char(n, '9.99') = code)",
-        "alter table t add column other text generated always as (to_char(n, '9.99')) stored",
-        "alter table t alter column n type numeric(6, 3)");
-    gives("1 changed", "update t set id = 2");
-    gives("##### ##### 02 January 2024", "select code, other, label from t");
-    gives(" #.##", "select to_char(n, '9.99') from t");
-    fails("23505", "", "insert into t(id, n) values (3, 55)");
-  }
-
-  /// The expected values are those that the previous release stores.
-  @Test
-  void aTableKeepsTheRegularExpressionsOfEarlierReleases() throws SQLException {
-    run(
-        "create table t(id int primary key, s text check (s ~ '^[[.x.]]'), a text generated always as"
-            + " (regexp_replace(s, '\\v', '-', 'g')) stored, b text generated always as"
-            + " (regexp_substr(s, '[a-z]', 5)) stored, c boolean generated always as (s ~ '(?m)x[^a]y') stored)",
-        "insert into t(id, s) values (1, E'.😀😀x\\ny')",
-        "alter table t add check (regexp_like(s, '\\v'))",
-        "update t set id = 2");
-    gives(".😀😀x-y x TRUE", "select a, b, c from t");
-    gives("0", "select count(*) from t where s ~ '^[[.x.]]' or s ~ '\\v' or s ~ '(?m)x[^a]y'");
   }
 
   /// `java.sql.Date` counts Julian days before 1582. Rows that were stored with it read back equal.
@@ -182,40 +151,32 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void aCheckAndAGeneratedColumnStillRoundAfterTheirColumnGetsMoreDecimalPlaces()
-      throws SQLException {
+  void aCheckStillRoundsAfterItsColumnGetsMoreDecimalPlaces() throws SQLException {
     run(
-        "create table t(n numeric(6, 2) check (round(n, 2) <> 1.24), r numeric(8, 4) generated always as (trunc(n, 2)) stored)",
+        "create table t(n numeric(6, 2) check (round(n, 2) <> 1.24))",
         "alter table t alter column n type numeric(8, 4)");
-    fails("23513", "", "insert into t(n) values (1.2399)");
-    gives("2.2300", "insert into t(n) values (2.2399) returning r");
+    fails("23514", "", "insert into t(n) values (1.2399)");
+    gives("2.2399", "insert into t(n) values (2.2399) returning n");
   }
 
   @Test
-  void aTimestampColumnRefusesAnOffsetThatWouldChangeItsValue() throws SQLException {
+  void aTimestampColumnIgnoresTheOffsetOfAText() throws SQLException {
     run("set time zone 'Europe/Athens'", "create table t(at timestamp)");
-    fails("0A000", "TIMESTAMPTZ", "insert into t values ('2024-01-01T10:00:00Z')");
-    fails("0A000", "TIMESTAMPTZ", "insert into t values (?)", "2024-01-01 10:00:00 EST");
+    run("insert into t values ('2024-01-01T10:00:00Z')");
+    gives("1 changed", "insert into t values (?)", "2024-01-01 10:00:00 EST");
     run("insert into t values ('2024-01-01 10:00:00+02'), ('2024-01-01T10:00:00Z'::timestamptz)");
-    gives("2024-01-01 10:00:00;2024-01-01 12:00:00", "select at from t order by at");
+    gives("2024-01-01 10:00:00;2024-01-01 12:00:00", "select distinct at from t order by at");
   }
 
-  /// PostgreSQL refuses these expressions, but earlier Meridian releases accept them.
   @Test
-  void aDifferenceOfDatesCanStandForAnInterval() throws SQLException {
+  void aDifferenceOfDatesIsANumberOfDays() throws SQLException {
     run("create table t(a date, b date)", "insert into t values ('2024-03-01', '2024-03-11')");
-    gives(
-        "10 864000 TRUE FALSE TRUE",
-        "select extract(day from b - a), extract(epoch from (b - a))::int, b - a > interval '239 hours',"
-            + " interval '3' day > (b - a), cast(b - a as interval hour(3)) = interval '10' day from t");
-    gives("TRUE", "select sum(b - a) between interval '9' day and interval '11' day from t");
-    gives(
-        "10 TRUE",
-        "select extract(day from d), q.d > interval '1 day' from (select b - a d from t) q");
+    gives("10 10 days", "select b - a, b::timestamp - a from t");
+    fails("42883", "", "select b - a > interval '3' day from t");
   }
 
   @Test
-  void aComputedColumnOfCreateTableAsRefusesToRound() throws SQLException {
+  void aComputedColumnOfCreateTableAsDoesNotRound() throws SQLException {
     run(
         "create table t(n numeric(6, 2))",
         "insert into t values (1.5)",
@@ -224,12 +185,10 @@ class EverydayTest extends Cases {
         "create table copy as select r from a",
         "alter table b add column y int");
     gives("1.50 3.00", "select r, d from a");
-    fails("0A000", "ALTER TABLE", "insert into a(r) values (1.234)");
-    fails("0A000", "2 decimal places", "update a set d = d / 7");
-    fails("0A000", "column x", "insert into b(x) values (?)", "1.234");
-    fails("0A000", "column r", "insert into copy values (1.234)");
+    gives("1.234", "insert into b(x) values (?) returning x", "1.234");
+    gives("1.234", "insert into copy values (1.234) returning r");
     gives(
-        "1.23 1.23 1.2 0.30 1.23",
+        "1.23 1.23 1.2 0.3 1.2300",
         "insert into a(n, e, c, r, d, q) values (1.234, 1.234, 1.234, 0.1::float8 + 0.2::float8, 1.2300, 1 / 3.0) returning n, e, c, r, d");
     run("alter table b alter column x type numeric(20, 3)");
     gives("1.235", "insert into b(x) values (1.2346) returning x");
@@ -246,12 +205,12 @@ class EverydayTest extends Cases {
   }
 
   @Test
-  void aViewStillRoundsAfterItsColumnGetsMoreDecimalPlaces() throws SQLException {
+  void aColumnKeepsItsTypeWhileAViewReadsIt() throws SQLException {
     run(
         "create table price(id int primary key, amount numeric(10, 2))",
         "create view shown as select round(amount * id, 2) total from price",
-        "alter table price alter column amount type numeric(12, 4)",
         "insert into price values (1, 1.2345)");
+    fails("0A000", "view", "alter table price alter column amount type numeric(12, 4)");
     gives("1.23", "select total from shown");
   }
 }
