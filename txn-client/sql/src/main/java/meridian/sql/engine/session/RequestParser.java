@@ -85,7 +85,7 @@ final class RequestParser {
       case "NOTIFY" -> SessionCommands.Notify.parse(in);
       case "LOCK" -> SessionCommands.Lock.parse(in);
       case "VACUUM" ->
-          SessionCommands.Vacuum.parse(in).orElseGet(() -> shared(0, tokens.size() - 1));
+          SessionCommands.Vacuum.parse(in);
       case "CALL" -> throw SqlError.unsupported("CALL", "call a function with SELECT");
       case "PREPARE" -> prepare();
       case "EXECUTE" ->

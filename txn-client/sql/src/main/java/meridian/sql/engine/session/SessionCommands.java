@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.syntax.Control;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -122,22 +123,27 @@ final class SessionCommands {
     }
   }
 
-  /// VACUUM without ANALYZE, which has nothing to do: the store removes old versions by itself.
-  record Vacuum(List<List<String>> tables) implements Request.Action {
-    private static final Set<String> OPTIONS = Token.words("FULL FREEZE VERBOSE");
+  /// VACUUM, which can only analyze: the store removes old versions by itself.
+  record Vacuum(List<List<String>> tables, boolean analyzes) implements Request.Action {
+    private static final Set<String> OPTIONS = Token.words("FULL FREEZE VERBOSE ANALYZE ANALYSE");
 
-    /// Reads the statement, unless it has the option ANALYZE.
-    static Optional<Request> parse(Tokens in) {
-      for (int i = 0; in.peek(i).category() != Token.Category.END; i++) {
-        if (in.peek(i).is("ANALYZE") || in.peek(i).is("ANALYSE")) {
-          return Optional.empty();
-        }
-      }
+    static Request parse(Tokens in) {
+      int start = in.index();
       in.skipGroup();
       while (in.peek().isAny(OPTIONS)) {
         in.next();
       }
-      return Optional.of(new Vacuum(in.isAtEnd() ? List.of() : in.list(in::qualifiedName)));
+      boolean analyzes = in.textSince(start).matches("(?s).*\\banaly[sz]e\\b(?! (false|off|0)).*");
+      List<List<String>> tables =
+          in.isAtEnd()
+              ? List.of()
+              : in.list(
+                  () -> {
+                    List<String> table = in.qualifiedName();
+                    in.skipGroup();
+                    return table;
+                  });
+      return new Vacuum(tables, analyzes);
     }
 
     @Override
@@ -145,6 +151,9 @@ final class SessionCommands {
       host.refuseInTransaction("VACUUM");
       Planning context = host.environment().current();
       tables.forEach(name -> Relations.require(name, context));
+      if (analyzes) {
+        var _ = Utilities.run(new Control.Analyze(tables), host);
+      }
       return StatementResult.of("VACUUM");
     }
   }
