@@ -122,6 +122,7 @@ class DatabasesTest {
     run(admin, "update named set name = 'postgres.public.s'");
     assertEquals("2", ask(admin, "select nextval(name) from named"));
     assertEquals("a", ask(admin, "select 'a'::postgres.public.mood"));
+    assertEquals("t", ask(admin, "select 'postgres.public.t'::regclass"));
     assertEquals("", ask(admin, "analyze postgres.public.t"));
     CopyManager copy = admin.unwrap(PGConnection.class).getCopyAPI();
     assertEquals(1, copy.copyIn("copy postgres.public.t from stdin", new StringReader("2\n")));

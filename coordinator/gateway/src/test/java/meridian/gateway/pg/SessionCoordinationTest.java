@@ -149,6 +149,10 @@ class SessionCoordinationTest {
     assertTrue(isFree("2"));
     each(first, "commit");
     assertTrue(isFree("1"));
+
+    each(first, "begin", "select pg_advisory_xact_lock(1)");
+    assertEquals("22012", state(first, "select 1 / 0"));
+    assertTrue(isFree("1"), "nothing of a failed transaction can commit");
   }
 
   @Test
@@ -343,8 +347,8 @@ class SessionCoordinationTest {
         second,
         "drop type if exists role cascade",
         "alter table \"Post\" drop column if exists userid",
-        "drop schema if exists app cascade",
-        "create schema if not exists app");
+        "drop schema if exists app cascade");
+    assertEquals("0A000", state(second, "create schema if not exists app"));
     each(second, "drop table if exists post", "alter table if exists post drop id");
     assertEquals("1 2 admin", rows(first, "select *, 'admin'::\"Role\" from \"Post\""));
     each(

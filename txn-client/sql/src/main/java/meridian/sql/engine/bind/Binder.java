@@ -277,10 +277,8 @@ public final class Binder {
   }
 
   /// Checks the schema in a name, and returns whether the name can be that of a built-in object.
-  boolean mayBeBuiltIn(List<String> name) {
-    if (name.size() > 2) {
-      throw SqlError.unsupported("the database in " + String.join(".", name), "leave it out");
-    }
+  boolean mayBeBuiltIn(List<String> written) {
+    List<String> name = catalog.local(written);
     if (name.size() == 1 || name.getFirst().equals("pg_catalog")) {
       return true;
     }

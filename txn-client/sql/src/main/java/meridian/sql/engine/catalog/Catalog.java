@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
 
 /// Finds a user's objects by their names, which may be qualified. Built-in ones take precedence.
 public interface Catalog {
@@ -34,4 +35,12 @@ public interface Catalog {
   List<Overload> functions(List<String> name);
 
   boolean hasSchema(String name);
+
+  /// Returns a name without its database, which must be this catalog's.
+  default List<String> local(List<String> name) {
+    if (name.size() > 2) {
+      throw SqlError.unsupported("the database in " + String.join(".", name), "leave it out");
+    }
+    return name;
+  }
 }

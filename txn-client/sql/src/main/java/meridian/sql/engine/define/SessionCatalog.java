@@ -86,6 +86,11 @@ public final class SessionCatalog implements Schemas {
   }
 
   @Override
+  public List<String> local(List<String> name) {
+    return bound.names().local(name);
+  }
+
+  @Override
   public boolean hasSchema(String name) {
     return visible.hasSchema(name);
   }

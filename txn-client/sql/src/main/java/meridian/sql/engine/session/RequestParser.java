@@ -84,8 +84,7 @@ final class RequestParser {
       case "UNLISTEN" -> SessionCommands.unlisten(in);
       case "NOTIFY" -> SessionCommands.Notify.parse(in);
       case "LOCK" -> SessionCommands.Lock.parse(in);
-      case "VACUUM" ->
-          SessionCommands.Vacuum.parse(in);
+      case "VACUUM" -> SessionCommands.Vacuum.parse(in);
       case "CALL" -> throw SqlError.unsupported("CALL", "call a function with SELECT");
       case "PREPARE" -> prepare();
       case "EXECUTE" ->

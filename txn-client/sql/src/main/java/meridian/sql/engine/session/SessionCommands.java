@@ -1,6 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.syntax.Control;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +8,7 @@ import meridian.client.ReadOptions;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Control;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;

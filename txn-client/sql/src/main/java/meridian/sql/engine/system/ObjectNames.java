@@ -82,10 +82,8 @@ record ObjectNames(Descriptions descriptions) {
   }
 
   /// Returns the objects that a name can mean, in the order of the search path.
-  private List<Row> candidates(Kind kind, List<String> name) {
-    if (name.size() > 2) {
-      throw SqlError.unsupported("the database in " + String.join(".", name), "leave it out");
-    }
+  private List<Row> candidates(Kind kind, List<String> written) {
+    List<String> name = descriptions.catalog().names().local(written);
     Listing listing = Listing.of(kind);
     List<Row> named = rows().with(listing.table(), listing.prefix() + "name", name.getLast());
     return (name.size() == 2 ? name.subList(0, 1) : descriptions.currentSchemas(true))
