@@ -278,7 +278,7 @@ public record Catalog(
     return new Catalog(counts[0], counts[1], definitions, Extent.WHOLE, former);
   }
 
-  static long version(Value stored) {
+  public static long version(Value stored) {
     return counts(stored)[0];
   }
 

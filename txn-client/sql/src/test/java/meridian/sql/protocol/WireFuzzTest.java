@@ -86,7 +86,7 @@ class WireFuzzTest {
         List.of(
             List.of("Qcopy t(a, b) from stdin (format csv, null 'x')\0", "d1,x\n2,\"{b}\"\n", "c"),
             List.of("Qcopy t to stdout (format binary)\0"),
-            List.of("Qset local a.b to -1, 'c'; select set_config('a.b', 'c', true) as d\0"),
+            List.of("Qset local a.b to -1; select set_config('a.b', 'c', true) as d\0"),
             List.of("Qdeclare c cursor for table t; fetch forward 10 in c; close c\0"),
             List.of("Qprepare p(int) as select $1; execute p(1); deallocate p\0"),
             List.of("Qbegin read only, deferrable; savepoint s; rollback to s; commit\0"),

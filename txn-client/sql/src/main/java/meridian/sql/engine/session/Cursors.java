@@ -168,8 +168,10 @@ public final class Cursors {
   }
 
   private void closeIf(Predicate<Cursor> condition) {
-    if (!byName.isEmpty()) {
-      byName.values().stream().filter(condition).toList().forEach(one -> one.portal().close());
+    for (Cursor cursor : byName.values().toArray(Cursor[]::new)) {
+      if (condition.test(cursor)) {
+        cursor.portal().close();
+      }
     }
   }
 }

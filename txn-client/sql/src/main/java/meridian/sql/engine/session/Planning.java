@@ -123,6 +123,8 @@ class Planning implements StorageContext, SessionFacts {
 
   @Override
   public boolean signal(int pid, boolean terminates) {
+    // A second run would not find the sessions that the first has ended.
+    storage().checkDefinitions(state.catalog);
     state.hasActedOutside = true;
     return environment.peers.signal(pid, terminates);
   }

@@ -17,6 +17,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.engine.tree.Relation;
 import meridian.txn.Entry;
 
 /// Keeps the values that a statement searches for out of other tablespaces' logs (rule C30).
@@ -46,6 +47,10 @@ final class Concealment {
   ///
   /// @param plain further ranges for the same request, whose bounds reveal nothing
   void read(ReadTransaction tx, List<Wanted> searches, List<Wanted> plain) {
+    if (sources.isEmpty()) {
+      tx.readAhead(Relation.concat(plain, searches));
+      return;
+    }
     findGaps(searches.stream().map(Wanted::range).filter(this::isRevealing).distinct().toList());
     var request = new ArrayList<>(plain);
     List<Wanted> left = searches;

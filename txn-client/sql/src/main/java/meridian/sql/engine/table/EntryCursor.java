@@ -3,6 +3,7 @@ package meridian.sql.engine.table;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import meridian.client.Wanted;
 import meridian.model.KeyRange;
@@ -52,7 +53,7 @@ final class EntryCursor {
     int pageRows = Math.clamp(Math.max(wanted, returned * PAGE_GROWTH), 1, Limits.PAGE_ROWS_MAX);
     var found = new ArrayList<Entry>();
     while (found.size() < pageRows && dropFinished()) {
-      if (streams.stream().noneMatch(parts -> parts.getFirst().needsPage())) {
+      if (!needsPage()) {
         found.add(earliest().entries.removeFirst());
       } else if (found.isEmpty()) {
         fetch(pageRows);
@@ -62,6 +63,15 @@ final class EntryCursor {
     }
     returned += found.size();
     return found;
+  }
+
+  private boolean needsPage() {
+    for (ArrayDeque<Part> parts : streams) {
+      if (parts.getFirst().needsPage()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Returns whether any range may have more entries.
@@ -90,16 +100,19 @@ final class EntryCursor {
   }
 
   private void fetch(int pageRows) {
-    List<Part> parts =
-        streams.stream()
-            .flatMap(stream -> stream.stream().limit(Batches.SIZE))
-            .filter(Part::needsPage)
-            .toList();
-    List<Storage.Page> pages =
-        storage.read(
-            parts.stream()
-                .map(part -> new Wanted(part.left, part.left.isPoint() ? 0 : pageRows, isReversed))
-                .toList());
+    var parts = new ArrayList<Part>();
+    var wanted = new ArrayList<Wanted>();
+    for (ArrayDeque<Part> stream : streams) {
+      Iterator<Part> all = stream.iterator();
+      for (int i = 0; i < Batches.SIZE && all.hasNext(); i++) {
+        Part part = all.next();
+        if (part.needsPage()) {
+          parts.add(part);
+          wanted.add(new Wanted(part.left, part.left.isPoint() ? 0 : pageRows, isReversed));
+        }
+      }
+    }
+    List<Storage.Page> pages = storage.read(wanted);
     for (int i = 0; i < parts.size(); i++) {
       parts.get(i).entries.addAll(pages.get(i).entries());
       parts.get(i).left = pages.get(i).left();

@@ -87,27 +87,34 @@ final class Requests {
 
   private List<Known> read(ReadTransaction tx, List<Wanted> searches) {
     var pages = new ArrayList<Known>(searches.size());
-    var missing = new ArrayList<Integer>();
+    var missing = new ArrayList<Wanted>();
     for (Wanted search : searches) {
-      Known page = tx.known(search);
-      if (!page.isWhole()) {
-        missing.add(pages.size());
+      pages.add(tx.known(search));
+      if (!pages.getLast().isWhole()) {
+        missing.add(search);
       }
-      pages.add(page);
     }
-    List<Wanted> stamps =
-        unchecked.keySet().stream()
-            .map(Wanted::key)
-            .filter(one -> !tx.known(one).isWhole())
-            .toList();
-    if (!missing.isEmpty() || !stamps.isEmpty()) {
-      List<Wanted> wanted = missing.stream().map(searches::get).toList();
-      List<Wanted> plain = Relation.concat(stamps, passengers);
+    var plain = new ArrayList<Wanted>();
+    for (Key stampKey : unchecked.keySet()) {
+      Wanted stamp = Wanted.key(stampKey);
+      if (!tx.known(stamp).isWhole()) {
+        plain.add(stamp);
+      }
+    }
+    if (!missing.isEmpty() || !plain.isEmpty()) {
+      plain.addAll(passengers);
       passengers.clear();
       concealment.ifPresentOrElse(
-          gaps -> gaps.read(tx, wanted, plain), () -> tx.readAhead(Relation.concat(plain, wanted)));
-      missing.forEach(i -> pages.set(i, tx.known(searches.get(i))));
-      cost.count(missing.stream().map(pages::get).toList());
+          gaps -> gaps.read(tx, missing, plain),
+          () -> tx.readAhead(Relation.concat(plain, missing)));
+      var fetched = new ArrayList<Known>(missing.size());
+      for (int i = 0; i < pages.size(); i++) {
+        if (!pages.get(i).isWhole()) {
+          pages.set(i, tx.known(searches.get(i)));
+          fetched.add(pages.get(i));
+        }
+      }
+      cost.count(fetched);
     }
     checkStamps(tx);
     return pages;

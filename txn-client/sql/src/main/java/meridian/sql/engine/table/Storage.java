@@ -14,6 +14,7 @@ import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -178,6 +179,19 @@ public final class Storage {
   /// Checks the stamps that no read has checked yet.
   public void checkStamps() {
     run.requests().read(List.of());
+  }
+
+  /// Throws the [Rerun] that outdated definitions would otherwise cause only after the run.
+  public void checkDefinitions(Catalog planned) {
+    checkStamps();
+    if (hasUsedCatalog()
+        && run.requests()
+                .get(SqlKeyLayout.version(planned.database()))
+                .map(Catalog::version)
+                .orElse(0L)
+            != planned.version()) {
+      throw new Rerun(Rerun.Cause.DEFINITION_CHANGED);
+    }
   }
 
   /// Drops the expected stamps, after the statement itself has changed the definitions.

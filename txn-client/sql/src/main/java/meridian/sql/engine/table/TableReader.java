@@ -115,11 +115,11 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
   /// Merges the ranges that overlap, and sorts them in the direction of the scan.
   private static List<KeyRange> disjoint(Stream<KeyRange> ranges, boolean isReversed) {
     var merged = new ArrayList<KeyRange>();
-    for (KeyRange next :
-        ranges
-            .filter(one -> !one.isEmpty())
-            .sorted(Comparator.comparing(KeyRange::start))
-            .toList()) {
+    var sorted = new ArrayList<KeyRange>();
+    ranges.forEach(sorted::add);
+    sorted.removeIf(KeyRange::isEmpty);
+    sorted.sort(Comparator.comparing(KeyRange::start));
+    for (KeyRange next : sorted) {
       if (merged.isEmpty() || !merged.getLast().overlaps(next)) {
         merged.add(next);
       } else if (!merged.getLast().covers(next)) {
