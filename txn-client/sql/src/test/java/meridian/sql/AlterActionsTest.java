@@ -24,20 +24,21 @@ class AlterActionsTest extends Cases {
   @Test
   void aFailureLeavesNoAction() throws SQLException {
     String failing = "alter table t drop a, alter b type numeric(4, 1), add check (b < 0)";
-    fails("23513", "", failing);
+    fails("23514", "", failing);
     run("begin", "insert into t values (4, 5, 6)");
-    fails("23513", "", failing);
-    run("alter table t add x int default 8, add y int default 9");
-    fails("23513", "", failing);
-    run("commit");
+    run("savepoint s");
+    fails("23514", "", failing);
+    run("rollback to s", "alter table t add x int default 8, add y int default 9", "savepoint s");
+    fails("23514", "", failing);
+    run("rollback to s", "commit");
     gives("1 2 3 8 9;4 5 6 8 9", "select * from t order by id");
     isIntact("t");
   }
 
   @Test
-  void actionsThatCannotRunInTurnAreRefused() {
-    fails("0A000", "converts", "alter table t alter a type int using b, alter b type int using a");
-    fails("0A000", "converts", "alter table t alter \"a\" type text, alter a type int");
-    fails("0A000", "combination", "alter table t add x int, alter id restart with 5");
+  void conversionsReadTheRowAsItWas() throws SQLException {
+    run("alter table t alter a type int using b, alter b type int using a");
+    gives("1 3 2", "select * from t");
+    fails("0A000", "twice", "alter table t alter \"a\" type text, alter a type int");
   }
 }

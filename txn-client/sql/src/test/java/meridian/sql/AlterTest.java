@@ -4,7 +4,6 @@ import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.Connection;
@@ -12,6 +11,7 @@ import java.sql.SQLException;
 import java.util.List;
 import meridian.model.Key;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,10 +47,10 @@ class AlterTest {
 
   @Test
   void aColumnIsAddedOnlyIfTheRowsThatThereAreFitItsConstraints() throws SQLException {
-    assertEquals("23513", state(a, "alter table line add column x int default 5 check (x < 3)"));
+    assertEquals("23514", state(a, "alter table line add column x int default 5 check (x < 3)"));
     assertEquals(
-        "23506", state(a, "alter table line add column x varchar(10) default 'd' references item"));
-    assertEquals("42S22", state(b, "select x from line"));
+        "23503", state(a, "alter table line add column x varchar(10) default 'd' references item"));
+    assertEquals("42703", state(b, "select x from line"));
     each(
         a,
         "alter table line add column x int default 2 check (x < 3)",
@@ -68,8 +68,9 @@ class AlterTest {
         "create table c(p decimal(4,1) references p)",
         "insert into p values (1.6, 2.6)",
         "insert into c values (1.6)");
-    assertEquals("23513", state(a, "alter table p alter column n set data type int"));
-    assertEquals("23506", state(a, "alter table p alter column id set data type int"));
+    assertEquals("23514", state(a, "alter table p alter column n set data type int"));
+    assertEquals("42804", state(a, "alter table p alter column id set data type int"));
+    assertEquals("23503", state(a, "alter table p alter column id set data type numeric(4)"));
     assertEquals("1.6 2.6", rows(b, "select * from p join c on p.id = c.p").replace(" 1.6", ""));
     each(a, "update p set n = 1", "alter table p alter column n set data type int");
     assertEquals("1", rows(b, "select n from p"));
@@ -79,13 +80,13 @@ class AlterTest {
   void viewsFollowWhatTheyReadToItsNewName() throws SQLException {
     each(
         a,
-        "create view dear as select item.sku, main.item.price as p from item where price > 1.6",
+        "create view dear as select item.sku, public.item.price as p from item where price > 1.6",
         "create view sold as select n from line l join dear on dear.sku = l.sku"
             + " where l.sku in (select sku from item)",
         "comment on view dear is 'not cheap'");
     each(
         a,
-        "alter table item alter column price rename to cost",
+        "alter table item rename column price to cost",
         "alter table item rename to thing",
         "alter view dear rename to luxury");
     assertEquals("b 2.00;c 30.00", rows(a, "select * from luxury order by sku"));
@@ -94,22 +95,19 @@ class AlterTest {
       assertEquals("1;3", rows(next, "select * from sold order by n"));
       assertEquals(
           "not cheap",
-          ((ViewDefinition) next.unwrap(SqlSession.class).catalog().named("luxury").orElseThrow())
+          ((ViewDefinition) next.unwrap(Session.class).catalog().named("luxury").orElseThrow())
               .comment());
     }
     each(a, "begin", "alter table thing rename to item", "rollback");
     assertEquals("2", rows(a, "select count(*) from luxury"));
   }
 
-  /// H2 stores a subquery's original text, so a rename would not update it.
   @Test
-  void nothingIsRenamedThatAViewReadsInASubquery() throws SQLException {
+  void aViewFollowsWhatItReadsInASubquery() throws SQLException {
     each(a, "create view skus as select x.sku from (select sku from item) x");
-    assertEquals("HYC00", state(a, "alter table item rename to thing"));
-    assertEquals("HYC00", state(a, "alter table item alter column sku rename to code"));
     assertEquals("a;b;c", rows(b, "select sku from skus order by sku"));
-    each(a, "alter table line rename to lines", "drop view skus", "alter table item rename to x");
-    assertEquals("3", rows(b, "select count(*) from x"));
+    each(a, "alter table item rename column sku to code", "alter table item rename to thing");
+    assertEquals("a;b;c", rows(b, "select sku from skus order by sku"));
   }
 
   @Test
@@ -125,29 +123,16 @@ class AlterTest {
     }
   }
 
-  /// Earlier releases could leave a view that refers to a missing table or column.
-  @Test
-  void aViewWaitsForWhatItReads() throws SQLException {
-    each(a, "create force view early as select code from thing");
-    assertNotEquals("ok", state(b, "select code from early"));
-    each(b, "create table other(id int primary key)", "comment on table other is 'more'");
-    each(b, "alter table item alter column sku rename to code", "alter table item rename to thing");
-    assertEquals("a;b;c", rows(b, "select code from early order by code"));
-    try (Connection next = local.connect()) {
-      assertEquals("3", rows(next, "select count(*) from early"));
-    }
-  }
-
   /// After any rename, drop or type change, a new connection must open and load all definitions.
   @Test
   void definitionsThatSpeakOfOthersSurviveTheirChanges() throws SQLException {
     each(
         a,
-        "alter table item add column twice decimal(9,2) generated always as (price * 2)",
+        "alter table item add column twice decimal(9,2) generated always as (price * 2) stored",
         "create view dear as select sku, price from item where price > 1",
         "create unique index u on item(price, sku)",
         "alter table item rename to thing",
-        "alter table thing alter column price rename to cost",
+        "alter table thing rename column price to cost",
         "alter table ordr alter column id set data type bigint",
         "alter table ordr alter column who set data type varchar(30)",
         "alter table line add constraint few check (n < 100)",
@@ -163,11 +148,11 @@ class AlterTest {
       assertEquals("3", rows(next, "select count(distinct extra) from line"));
       assertEquals(
           "3 1969-12-31 23:59:59.123456", rows(next, "select id, at from ordr where id = 3"));
-      assertEquals("23513", state(next, "update line set n = 100"));
-      assertEquals("23513", state(next, "update thing set cost = -1"));
+      assertEquals("23514", state(next, "update line set n = 100"));
+      assertEquals("23514", state(next, "update thing set cost = -1"));
       assertEquals("23503", state(next, "delete from ordr where id = 1"));
-      assertEquals("23506", state(next, "insert into line(ordr, sku) values (9, 'a')"));
-      assertEquals("42S02", state(next, "select * from item"));
+      assertEquals("23503", state(next, "insert into line(ordr, sku) values (9, 'a')"));
+      assertEquals("42P01", state(next, "select * from item"));
       each(next, "drop view if exists dear", "insert into ordr values (10000000000, 'x', null)");
       for (String table : new String[] {"thing", "line", "ordr"}) {
         assertTrue(rows(next, "check table " + table).endsWith("all well"), table);
@@ -181,7 +166,11 @@ class AlterTest {
   void aUniqueConstraintMayRepeatThePrimaryKeyAndOutliveIt() throws SQLException {
     String fill = "insert into twice values (1, 1), (2, 2)";
     String[][] cases = {
-      {"create table twice(id int primary key, n int, constraint one unique(id))", fill},
+      {
+        "create table twice(id int primary key, n int)",
+        "alter table twice add constraint one unique(id)",
+        fill
+      },
       {
         "create table twice(id int, n int)",
         fill,
@@ -207,7 +196,7 @@ class AlterTest {
     String insert = "insert into tag(n) values (0)";
     each(
         a,
-        "create table tag(id serial primary key, n int, m int generated always as (n + 1))",
+        "create table tag(id serial primary key, n int, m int generated always as (n + 1) stored)",
         "create sequence high start with 1000",
         "begin",
         "alter table tag alter column id drop default",
@@ -229,7 +218,7 @@ class AlterTest {
   @Test
   void aReferencedColumnIsDroppedOnlyWithCascade() throws SQLException {
     assertEquals("2BP01", state(a, "alter table item drop column sku"));
-    assertEquals("23506", state(a, "insert into line values (1, 'z', 1)"));
+    assertEquals("23503", state(a, "insert into line values (1, 'z', 1)"));
     each(a, "alter table item drop column sku cascade");
     each(b, "insert into line values (1, 'z', 1)");
     assertEquals("3", rows(b, "select count(*) from item"));
@@ -240,7 +229,7 @@ class AlterTest {
     each(
         a,
         "create table tag(id int generated always as identity primary key, name text unique,"
-            + " up text references tag(name), twice int generated always as (id * 2))",
+            + " up text references tag(name), twice int generated always as (id * 2) stored)",
         "create view tags as select id, twice from tag",
         "insert into tag(name, up) values ('x', null), ('y', 'x')",
         "begin",
@@ -250,14 +239,14 @@ class AlterTest {
         "commit");
     each(b, "insert into line values (1, 'a', 5)", "insert into tag(name) values ('z')");
     assertEquals("23505", state(b, "insert into line values (1, 'a', 5)"));
-    assertEquals("23506", state(b, "insert into line values (9, 'a', 5)"));
+    assertEquals("23503", state(b, "insert into line values (9, 'a', 5)"));
     assertEquals("23502", state(b, "insert into line values (null, 'a', 5)"));
     assertEquals("23505", state(b, "insert into tag(name) values ('z')"));
     assertEquals("23503", state(b, "delete from tag where name = 'x'"));
     assertEquals("1 a 2;1 a 5;1 b 1;2 c 3", rows(a, "select * from line order by 1, 2, 3"));
     assertEquals("1 2;2 4", rows(a, "select * from tags order by id limit 2"));
     assertEquals("3", rows(a, "select count(distinct id) from tag"));
-    assertEquals("90152", state(a, "alter table ordr drop constraint ordr_pkey"));
+    assertEquals("2BP01", state(a, "alter table ordr drop constraint ordr_pkey"));
     for (String table : List.of("tag", "line")) {
       assertTrue(rows(a, "check table " + table).endsWith("all well"), table);
     }

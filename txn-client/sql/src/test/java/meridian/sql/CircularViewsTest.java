@@ -24,7 +24,7 @@ class CircularViewsTest extends Cases {
             "select v from (select v from w) q",
             "with q as (select v from w) select v from q",
             "select v from t where v in (select v from w)")) {
-      assertEquals("42P17", Local.state(c, "create or replace view v as " + query), query);
+      assertEquals("0A000", Local.state(c, "create or replace view v as " + query), query);
       gives("1", "select v from w");
     }
     run("create or replace view v as select v + 1 as v from t v");

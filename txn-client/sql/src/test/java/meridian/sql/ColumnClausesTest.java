@@ -19,9 +19,9 @@ class ColumnClausesTest extends Cases {
     gives("1", "select count(*) from t where a = 3 and b = 4 and c = 7 and d = 5");
     fails("23505", "", "insert into t default values");
     fails("23502", "", "insert into t(a) values (null)");
-    fails("23513", "", "insert into t(a) values (0)");
-    fails("23513", "positive", "insert into t(a, b) values (1, 0)");
-    fails("23513", "", "insert into t(a, d) values (1, 9)");
+    fails("23514", "", "insert into t(a) values (0)");
+    fails("23514", "positive", "insert into t(a, b) values (1, 0)");
+    fails("23514", "", "insert into t(a, d) values (1, 9)");
   }
 
   @Test
@@ -29,8 +29,8 @@ class ColumnClausesTest extends Cases {
     run(
         "create table queue(name text, fallback text references queue(name), twin int, code int, foreign key (twin) references queue(code), unique (code), primary key (name))",
         "insert into queue values ('a', null, null, 1), ('b', 'a', 1, 2)");
-    fails("23506", "", "insert into queue values ('c', 'x', null, 3)");
-    fails("23506", "", "insert into queue values ('c', null, 9, 3)");
+    fails("23503", "", "insert into queue values ('c', 'x', null, 3)");
+    fails("23503", "", "insert into queue values ('c', null, 9, 3)");
     fails("23503", "", "delete from queue where name = 'a'");
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,8 +25,8 @@ class IdentityTypeTest {
         Connection a = local.connect();
         Connection b = local.connect();
         Connection idle = local.connect()) {
-      a.unwrap(SqlSession.class).engine().steps().setRows(stepRows);
-      String insert = "insert into t(n) select x from system_range(1, 20)";
+      a.unwrap(Session.class).steps().setRows(stepRows);
+      String insert = "insert into t(n) select x from generate_series(1, 20) x";
       each(a, "create table t(id %s unique, n int)".formatted(from), insert);
       each(b, insert);
       each(a, "alter table t alter column id type " + to, insert);
@@ -34,7 +35,7 @@ class IdentityTypeTest {
       each(b, insert);
       assertEquals("120", rows(a, "select count(distinct id) from t"));
 
-      each(a, "alter table t alter column id restart with 3000000000", insert);
+      each(a, "alter sequence t_id_seq as bigint restart with 3000000000", insert);
       assertEquals("3000000019", rows(a, "select max(id) from t"));
     }
   }

@@ -32,7 +32,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.session.Session;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -148,7 +148,7 @@ class LargeSchemaTest {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (Local local = withTables(tables);
         Connection c = local.connect()) {
-      c.unwrap(SqlSession.class).refresh();
+      var _ = c.unwrap(Session.class).catalog();
       c.setAutoCommit(!isTransaction);
       long before = 0;
       for (int i = 1; i <= 80; i++) {
@@ -202,11 +202,11 @@ class LargeSchemaTest {
         int forgotten = script.size();
         Stream.generate(() -> statement(random)).limit(12).forEach(script::add);
         script.add(round % 3 == 1 ? "rollback" : "commit");
-        c.unwrap(SqlSession.class).refresh();
+        var _ = c.unwrap(Session.class).catalog();
         for (int i = 0; i < script.size(); i++) {
           assertTrue(i != forgotten || isPartial(c), "round " + round);
           assertEquals(outcome(all, script.get(i)), outcome(c, script.get(i)), script.get(i));
-          all.unwrap(SqlSession.class).refresh();
+          var _ = all.unwrap(Session.class).catalog();
         }
         assertEquals(meaning(whole), meaning(parts), "round " + round);
       }
@@ -227,7 +227,7 @@ class LargeSchemaTest {
       int partial = 0;
       for (int round = 0; round < 100; round++) {
         try (Connection c = parts.connect()) {
-          all.unwrap(SqlSession.class).refresh(); // keeps it from forgetting definitions
+          var _ = all.unwrap(Session.class).catalog(); // keeps it from forgetting definitions
           String path = "set search_path to " + (random.nextBoolean() ? "public" : "other, public");
           boolean isTransaction = random.nextInt(3) == 0;
           for (int step = 0; step < 5; step++) {
@@ -260,8 +260,7 @@ class LargeSchemaTest {
     }
   }
 
-  /// Describes the stored definitions without what depends on a session's history: the names that
-  /// H2 generates, the order of constraints, the form of a view's text, and so the stamps.
+  /// Describes the stored definitions.
   private static List<String> meaning(Local local) {
     var lines = new ArrayList<String>();
     var indexes = new HashSet<String>();
@@ -270,20 +269,10 @@ class LargeSchemaTest {
       if (one instanceof TableDefinition table) {
         table.indexes().forEach(index -> assertTrue(indexes.add(index.name()), index.name()));
         table.constraints().forEach(key -> assertTrue(constraints.add(key.name()), key.name()));
-        lines.add(table.stamped(0).constrained(List.of()).toString());
-        table.constraints().forEach(key -> lines.add(table.name() + key));
-      } else {
-        lines.add(
-            one instanceof ViewDefinition view
-                ? view.name() + view.columns() + view.tables()
-                : one.toString());
       }
+      lines.add(one.toString());
     }
-    return lines.stream()
-        .filter(line -> !line.contains("filler"))
-        .map(line -> line.replaceAll("(KEY|INDEX|CONSTRAINT)_[\\p{XDigit}_]+\\b", "$1"))
-        .sorted()
-        .toList();
+    return lines.stream().filter(line -> !line.contains("filler")).toList();
   }
 
   private static String statement(Random random) {
@@ -394,16 +383,18 @@ class LargeSchemaTest {
     try (Local local = withTables(LARGE);
         Connection first = local.connect();
         Connection second = local.connect()) {
-      assertEquals(LARGE, rows(first.getMetaData().getTables(null, null, "%", null)).size());
+      assertEquals(
+          LARGE,
+          rows(first.getMetaData().getTables(null, "public", "%", new String[] {"TABLE"})).size());
       String message =
           assertThrows(SQLException.class, () -> each(second, "select * from filer99"))
               .getMessage();
-      assertTrue(message.contains("did you mean \"filler99\""), message);
+      assertTrue(message.contains("Did you mean \"filler99\""), message);
     }
   }
 
   @Test
-  void aTableThatReachesOthersIndirectlyNeedsAllDefinitions() throws SQLException {
+  void aSequenceWithAComputedNameIsLoadedWhenItIsUsed() throws SQLException {
     try (Local local = withTables(LARGE)) {
       try (Connection c = local.connect()) {
         each(c, "create sequence ids");
@@ -420,7 +411,7 @@ class LargeSchemaTest {
   void aTableInUseCanChangeInSteps() throws SQLException {
     try (Local local = withTables(LARGE);
         Connection c = local.connect()) {
-      c.unwrap(SqlSession.class).engine().steps().setRows(5);
+      c.unwrap(Session.class).steps().setRows(5);
       each(c, "insert into filler1 select x, 'n' || x from generate_series(1, 30) g(x)");
       each(c, "create unique index by_name on filler1(name)");
       try (Connection other = local.connect()) {
@@ -433,7 +424,7 @@ class LargeSchemaTest {
   }
 
   private static boolean isPartial(Connection c) throws SQLException {
-    return !c.unwrap(SqlSession.class).knownCatalog().extent().isWhole();
+    return !c.unwrap(Session.class).knownCatalog().extent().isWhole();
   }
 
   private static Catalog stored(Local local) {

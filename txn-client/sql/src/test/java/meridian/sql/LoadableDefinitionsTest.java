@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,7 +24,7 @@ class LoadableDefinitionsTest {
   LoadableDefinitionsTest() throws SQLException {
     each(
         c,
-        "create table a(x int, twice int generated always as (x * 2))",
+        "create table a(x int, twice int generated always as (x * 2) stored)",
         "create table b(y int)",
         "insert into b values (1)");
   }
@@ -35,18 +36,18 @@ class LoadableDefinitionsTest {
   }
 
   @Test
-  void expressionsMayReadLaterTablesAndViews() throws SQLException {
+  void expressionsMayReadLaterTablesAndViewsThroughFunctions() throws SQLException {
     each(
         c,
         "create view v as select y from b",
-        "alter table a add check (x in (select y from v))",
-        "alter table a alter x set default (select max(y) from b)",
-        "alter table b add check (y not in (select twice from a))");
+        "create function most() returns int language sql as 'select max(y) from v'",
+        "alter table a add check (x <= most())",
+        "alter table a alter x set default most()");
+    assertEquals("0A000", state(c, "alter table a add check (x in (select y from v))"));
     try (Connection later = store.connect()) {
       each(later, "insert into a default values", "begin", "create table other(n int)", "rollback");
       assertEquals("1 2", rows(later, "select * from a"));
-      assertEquals("23513", state(later, "insert into a(x) values (5)"));
-      assertEquals("23513", state(later, "insert into b values (2)"));
+      assertEquals("23514", state(later, "insert into a(x) values (5)"));
     }
   }
 
@@ -54,25 +55,25 @@ class LoadableDefinitionsTest {
   void noChangeBreaksAnExpressionOfAnotherTable() throws SQLException {
     each(
         c,
-        "alter table b add other int",
-        "create view v as select y from b",
-        "alter table a add check (x in (select y from v))",
-        "alter table a alter x set default (select max(y) from b)");
+        "create function one() returns int language sql as 'select 1'",
+        "create sequence s owned by b.y",
+        "alter table a add check (x >= one())",
+        "alter table a alter x set default nextval('s')");
     var states = new ArrayList<String>();
     for (String change :
         List.of(
-            "drop view v",
-            "create or replace view v as select 1 as w",
+            "drop function one",
             "alter table b drop column y",
-            "drop table b cascade",
-            "alter table b rename column y to z",
-            "alter table b rename to d")) {
+            "drop table b",
+            "alter sequence s rename to z",
+            "alter function one rename to unit",
+            "drop table b cascade")) {
       states.add(state(c, change));
       try (Connection later = store.connect()) {
         assertEquals("ok", state(later, "insert into a default values"), change);
       }
     }
-    assertEquals(List.of("90107", "42P17", "90083", "90107", "ok", "ok"), states);
+    assertEquals(List.of("2BP01", "2BP01", "2BP01", "ok", "ok", "ok"), states);
   }
 
   @Test
@@ -80,22 +81,25 @@ class LoadableDefinitionsTest {
     each(
         c,
         "insert into a(x) values (1)",
-        "alter table a add constraint known check (x in (select y from b))",
-        "alter table a alter x set default (select max(y) from b)");
+        "create function one() returns int language sql as 'select 1'",
+        "alter table a add constraint known check (x >= one())",
+        "alter table a alter x set default one()");
     store
         .database()
         .withReservedKeys()
         .transact(
             tx -> {
               Catalog stored = Catalog.read(tx);
-              stored.without(List.of(stored.named("b").orElseThrow().number())).write(tx, stored);
+              stored
+                  .without(List.of(stored.all(Definition.Routine.class).getFirst().number()))
+                  .write(tx, stored);
             });
     try (Connection later = store.connect()) {
       assertEquals("1 2", rows(later, "select * from a"));
       each(later, "create table other(n int)");
-      assertEquals("42P17", state(later, "insert into a(x) values (1)"));
-      each(later, "alter table a drop constraint known", "insert into a(x) values (1)");
-      assertEquals("42P17", state(later, "insert into a default values"));
+      assertEquals("42883", state(later, "insert into a(x) values (1)"));
+      each(later, "alter table a drop constraint known");
+      assertEquals("42883", state(later, "insert into a default values"));
       each(later, "alter table a alter x drop default", "insert into a default values");
     }
   }

@@ -11,7 +11,7 @@ class NewColumnTypesTest extends Cases {
     run(
         "create table t(a char(3) check (a in ('x ', 'y')), b char(3) check (b not in ('x ', 'y')))",
         "insert into t values ('x', 'z')");
-    fails("23513", "", "insert into t values ('x', 'x')");
+    fails("23514", "", "insert into t values ('x', 'x')");
   }
 
   @Test

@@ -13,11 +13,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
@@ -29,8 +34,10 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleWriter;
-import meridian.sql.h2.Engine;
-import meridian.sql.h2.snapshot.SchemaPrinter;
+import meridian.sql.engine.Steps;
+import meridian.sql.engine.define.DroppedDataSweeper;
+import meridian.sql.engine.dump.SchemaPrinter;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +48,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class OnlineSchemaChangeTest {
   private static final String ROWS =
-      "insert into t select x, 100 + x, mod(x, 3), 'text ' || x from system_range(1, 20)";
+      "insert into t select x, 100 + x, mod(x, 3), 'text ' || x from generate_series(1, 20) x";
 
   private final Local local = new Local(3);
   private Connection c;
@@ -77,7 +84,7 @@ class OnlineSchemaChangeTest {
 
   private Connection connect() throws SQLException {
     Connection connection = local.connect();
-    connection.unwrap(SqlSession.class).engine().steps().setRows(4);
+    connection.unwrap(Session.class).steps().setRows(4);
     return connection;
   }
 
@@ -85,8 +92,7 @@ class OnlineSchemaChangeTest {
   private AtomicBoolean atReport(int nth, Action action) throws SQLException {
     var reports = new AtomicInteger();
     var hasRun = new AtomicBoolean();
-    c.unwrap(SqlSession.class)
-        .engine()
+    c.unwrap(Session.class)
         .steps()
         .onProgress(
             progress -> {
@@ -140,7 +146,7 @@ class OnlineSchemaChangeTest {
             addAndDrop[1]);
         each(other, "insert into k values (1, 1) on conflict do nothing");
         assertEquals("0;1", rows(c, "select n from k where t = 1 order by n"));
-        assertEquals("23506", state(c, "insert into k values (99, 0)"));
+        assertEquals("23503", state(c, "insert into k values (99, 0)"));
         assertTrue(rows(c, "check table k").endsWith("all well"));
         each(c, "begin", "delete from t where id = 1");
         assertEquals(String.valueOf(count - 1), rows(c, "select count(*) from k"));
@@ -194,8 +200,8 @@ class OnlineSchemaChangeTest {
           new Case(
               "alter table t add constraint fk foreign key(p) references p on delete cascade",
               "update t set p = 9 where id = 19",
-              "23506"),
-          new Case("alter table t add check (u > 0)", "update t set u = 0 where id = 19", "23513"),
+              "23503"),
+          new Case("alter table t add check (u > 0)", "update t set u = 0 where id = 19", "23514"),
           new Case(
               "alter table t alter column s set not null",
               "update t set s = null where id = 19",
@@ -211,7 +217,23 @@ class OnlineSchemaChangeTest {
           new Case(
               "alter table t alter column u type numeric(6, 2)",
               "update t set u = 10000 where id = 19",
-              "22001"));
+              "22003"),
+          new Case(
+              "alter table t alter column s type int using substr(s, 6)::int",
+              "update t set s = 'text x' where id = 19",
+              "22P02"),
+          new Case(
+              "alter table t add q int generated always as (100 / u) stored",
+              "update t set u = 0 where id = 19",
+              "22012"),
+          new Case(
+              "alter table t alter p set not null, add check (p < 5), add r float8 not null default random() unique",
+              "update t set p = 5 where id = 19",
+              "23514"),
+          new Case(
+              "alter table t add n int default 3 references p check (n > p)",
+              "update t set p = 3 where id = 19",
+              "23514"));
 
   private void reset() throws SQLException {
     each(other, "drop table t", "create table t(id int primary key, u int, p int, s text)", ROWS);
@@ -323,14 +345,88 @@ class OnlineSchemaChangeTest {
   void aForeignKeyThatFailsHasCascadedNothing() throws SQLException {
     each(c, "update t set p = 9 where id = 20");
     atReport(8, () -> assertEquals("23503", state(other, "delete from p where id = 1")));
-    assertEquals("23506", state(c, CASES.get(2).change()));
+    assertEquals("23503", state(c, CASES.get(2).change()));
     assertEquals("20", rows(c, "select count(*) from t"));
   }
 
   @Test
   void aForeignKeyDoesNotRoundToFindAParent() throws SQLException {
-    each(c, "alter table t add column d decimal(3, 1)", "update t set d = 1.6 where id = 20");
-    assertEquals("23506", state(c, "alter table t add foreign key(d) references p"));
+    each(
+        c,
+        "create table d(k numeric(2) primary key)",
+        "insert into d values (2)",
+        "alter table t add column d decimal(3, 1)",
+        "update t set d = 1.6 where id = 20");
+    assertEquals("23503", state(c, "alter table t add foreign key(d) references d"));
+    assertEquals("42804", state(c, "alter table t add foreign key(d) references p"));
+  }
+
+  /// An update of the row's key does not check its foreign key.
+  @Test
+  void aRowCannotMoveBehindAValidation() throws SQLException {
+    each(c, "create index on t(p)", "update t set p = 9 where id = 20");
+    AtomicBoolean moved = atReport(1, () -> each(other, "update t set id = 0 where id = 20"));
+    assertEquals("23503", state(c, CASES.get(2).change()));
+    assertTrue(moved.get());
+  }
+
+  @Test
+  void theGuardOfAnInterruptedChangeProvesNothing() throws SQLException {
+    each(c, "update t set p = 9, u = 0 where id = 20");
+    assertTrue(dieAt(8, CASES.get(2).change()));
+    assertTrue(dieAt(1, CASES.get(3).change()));
+    for (Case one : CASES.subList(2, 4)) {
+      each(c, "begin");
+      assertEquals(one.state(), state(c, one.change()));
+      each(c, "rollback");
+      assertEquals(one.state(), state(c, one.change()));
+    }
+    assertHealthy();
+  }
+
+  @Test
+  void newColumnsGetTheirValuesBesideWriters() throws SQLException {
+    each(c, "create sequence ids");
+    var writes = new AtomicInteger();
+    c.unwrap(Session.class)
+        .steps()
+        .onProgress(
+            _ -> {
+              int n = writes.incrementAndGet();
+              if (n < 12) {
+                assertEquals(
+                    "ok",
+                    state(other, "insert into t values (%d, 0, 0, 'new')".formatted(100 + n)));
+                assertEquals(
+                    "ok", state(other, "update t set id = -id, u = u + 1 where id = " + (21 - n)));
+              }
+            });
+    each(
+        c,
+        "alter table t add serial_no bigint not null default nextval('ids') unique, add since timestamptz not null default now(), add kind int default 2 references p, add twice int generated always as (kind * u) stored");
+    assertEquals(
+        "31 31 62 t",
+        rows(
+            other,
+            "select count(distinct serial_no), count(since), sum(kind), bool_and(twice = 2 * u) from t"));
+    assertEquals("1", rows(other, "select count(distinct since) from t where id < 100"));
+    assertEquals("23503", state(other, "delete from p where id = 2"));
+    assertEquals(8, table().placesUsed());
+    assertHealthy();
+  }
+
+  @Test
+  void checksAndIndexesAreComputedAgainForANewType() throws SQLException {
+    each(
+        c,
+        "alter table t add v numeric(4, 1) default 2.6 constraint low check (v < 3)",
+        "create index hex on t(to_hex(-u))");
+    assertEquals("23514", state(c, "alter table t alter v type numeric(4)"));
+    long number = table().number();
+    each(c, "alter table t alter u type bigint");
+    assertEquals("1", rows(other, "select id from t where to_hex(-u) = 'ffffffffffffff9b'"));
+    assertEquals(number, table().number());
+    assertHealthy();
   }
 
   @Test
@@ -372,8 +468,7 @@ class OnlineSchemaChangeTest {
         "alter table t add constraint pair unique(price, u)",
         "create index by_price on t(price)");
     var writes = new AtomicInteger();
-    c.unwrap(SqlSession.class)
-        .engine()
+    c.unwrap(Session.class)
         .steps()
         .onProgress(
             progress -> {
@@ -392,7 +487,7 @@ class OnlineSchemaChangeTest {
             });
     String before = schema();
     each(c, "alter table t alter column price type numeric(10, 4)");
-    assertEquals(parts(before.replace("(6, 2)", "(10, 4)")), parts(schema()));
+    assertEquals(parts(before.replace("(6,2)", "(10,4)")), parts(schema()));
     int n = writes.get();
     assertEquals("18", rows(other, "select count(*) from t where price = 1.25"));
     assertEquals(
@@ -447,46 +542,51 @@ class OnlineSchemaChangeTest {
   @Test
   void aConversionReadsTextsLikeAnAssignment() throws SQLException {
     String[][] cases = {
-      {"{\"a\": 1}", "jsonb", "{\"a\":1}"},
-      {"\\x6162", "bytea", "ab"},
-      {"2024-06-01 12:00:00 CET", "timestamptz", "2024-06-01 12:00:00+01"}
+      {"{\"a\": 1}", "jsonb", "{\"a\": 1}"},
+      {"\\x6162", "bytea", "\\x6162"},
+      {"2024-06-01 12:00:00 CET", "timestamptz", "2024-06-01 11:00:00+00"}
     };
     for (String[] one : cases) {
       each(c, "alter table t add v text", "update t set v = '" + one[0] + "'");
       AtomicBoolean wrote = atReport(1, () -> each(other, "update t set u = u + 1 where id = 1"));
-      each(c, "alter table t alter column v type " + one[1]);
+      each(c, "alter table t alter column v type %1$s using v::%1$s".formatted(one[1]));
       assertTrue(wrote.get());
-      assertEquals(one[2], rows(c, "select distinct v from t"));
+      assertEquals(one[2], rows(c, "select distinct v::text from t"));
       each(c, "alter table t drop column v");
     }
     each(c, "update t set s = '04-03-21'");
-    assertEquals("22007", state(c, "alter table t alter column s type date"));
+    assertEquals("42804", state(c, "alter table t alter column s type date"));
     assertHealthy();
   }
 
   @Test
   void aConversionDoesNotMisreadYearsOrLoseBytes() throws SQLException {
-    each(c, "update t set s = '04-03-21'", "alter table t add b bytea default '\\xff'");
-    for (String value : List.of("s::date", "s::timestamp", "s::timestamptz", "date(s)")) {
-      assertEquals("22007", state(c, "alter table t alter s type date using " + value));
+    each(c, "alter table t add b bytea default '\\xff'", "alter table t alter b type text");
+    assertEquals("\\xff", rows(c, "select distinct b from t"));
+    for (String[] one : new String[][] {{"mdy", "2021-04-03"}, {"dmy", "2021-03-04"}}) {
+      each(
+          c,
+          "alter table t add v text default '04-03-21'",
+          "alter table t alter v drop default",
+          "set datestyle = " + one[0],
+          "alter table t alter v type date using v::date");
+      assertEquals(one[1], rows(c, "select distinct v from t"));
+      each(c, "alter table t drop v");
     }
-    assertEquals("22007", state(c, "select array[s]::date[] from t"));
-    assertEquals("0A000", state(c, "alter table t alter b type text"));
-    assertEquals("0A000", state(c, "alter table t alter b type text using b::text"));
   }
 
   @Test
   void aShorterTextIsMeasuredLikeAnAssignment() throws SQLException {
     each(c, "update t set s = '😀😀'");
-    assertEquals("22001", state(c, "alter table t alter s type varchar(3)"));
-    each(c, "alter table t alter s type varchar(4)", "update t set u = 0");
+    assertEquals("22001", state(c, "alter table t alter s type varchar(1)"));
+    each(c, "alter table t alter s type varchar(2)", "update t set u = 0");
   }
 
   @Test
   void aFormerDefaultCountsOnlyWhileARowHasIt() throws SQLException {
     each(c, "alter table t add v text default 'none'", "alter table t alter v drop default");
-    assertEquals("22018", state(c, "alter table t alter v type int"));
-    each(c, "update t set v = '1'", "alter table t alter v type int");
+    assertEquals("22P02", state(c, "alter table t alter v type int using v::int"));
+    each(c, "update t set v = '1'", "alter table t alter v type int using v::int");
     assertEquals("20", rows(c, "select sum(v) from t"));
   }
 
@@ -506,9 +606,9 @@ class OnlineSchemaChangeTest {
         "create table d(k date primary key)",
         "insert into d values ('2024-01-01')",
         "alter table t add v timestamp default '2024-01-01 10:00:00'");
-    assertEquals("23506", state(c, key));
+    assertEquals("23503", state(c, key));
     each(c, "update t set v = '2024-01-01'", key);
-    assertEquals("23506", state(c, "insert into t(id) values (0)"));
+    assertEquals("23503", state(c, "insert into t(id) values (0)"));
   }
 
   @Test
@@ -520,7 +620,7 @@ class OnlineSchemaChangeTest {
         "create table e(n int references d on update cascade, k text references d(k) on update cascade)",
         "insert into e values (1, 'a ')",
         "delete from d where n = 1.2");
-    assertEquals("23506", state(c, "update d set n = 2.5"));
+    assertEquals("23503", state(c, "update d set n = 2.5"));
     each(c, "update d set k = 'c'");
     assertEquals("c", rows(c, "select k from e"));
     each(c, "update d set n = 2");
@@ -528,11 +628,27 @@ class OnlineSchemaChangeTest {
   }
 
   @Test
-  void aTextDefaultIsReadAsJsonAfterAConversion() throws SQLException {
+  void aPaddedChildBelongsToTheTextWithoutBlanks() throws SQLException {
     each(
         c,
-        "alter table t add v text default '{}'",
-        "alter table t alter column v type jsonb",
+        "create table d(k text primary key)",
+        "create table e(k char(4) references d on delete cascade)",
+        "insert into d values ('a'), ('a ')",
+        "insert into e values ('a')",
+        "delete from d where k = 'a '");
+    assertEquals("1", rows(c, "select count(*) from e"));
+    each(c, "delete from d");
+    assertEquals("0", rows(c, "select count(*) from e"));
+  }
+
+  @Test
+  void aTextDefaultIsNotReadAsJsonAfterAConversion() throws SQLException {
+    String change = "alter table t alter column v type jsonb using v::jsonb";
+    each(c, "alter table t add v text default '{}'");
+    assertEquals("42804", state(c, change));
+    each(
+        c,
+        change + ", alter v drop default, alter v set default '{}'",
         "insert into t(id) values (0)");
     assertEquals("{}", rows(c, "select distinct v from t"));
   }
@@ -543,7 +659,7 @@ class OnlineSchemaChangeTest {
         c,
         "set time zone 'Pacific/Marquesas'",
         "alter table t add v timestamptz default '2024-06-01 09:15:00Z'");
-    assertEquals("23513", state(c, "alter table t add check (v::date = '2024-06-01')"));
+    assertEquals("23514", state(c, "alter table t add check (v::date = '2024-06-01')"));
     each(c, "alter table t add check (v::date = '2024-05-31')");
     assertEquals("", Local.problems(c, "t"));
   }
@@ -557,7 +673,7 @@ class OnlineSchemaChangeTest {
         "alter table t add v timestamp default '2024-06-01 12:00:00'");
     assertTrue(dieAt(2, change));
     atReport(1, () -> each(other, "update t set u = 0 where id = 1"));
-    each(c, "set time zone '+05:30'", change);
+    each(c, "set time zone 'Asia/Kolkata'", change);
     assertEquals("2024-06-01 12:00:00+05:30", rows(c, "select distinct v from t"));
     assertHealthy();
   }
@@ -648,13 +764,13 @@ class OnlineSchemaChangeTest {
     assertTrue(dieAt(3, "create index i on t(u)"));
     each(other, "alter table t add column extra int", "insert into t(id, u) values (0, 120)");
     assertEquals("2", rows(other, "select count(*) from t where u = 120"));
-    assertTrue(schema().contains("-- unfinished: CREATE INDEX i ON t(u)"), schema());
+    assertTrue(schema().contains("-- unfinished: CREATE INDEX i ON t USING btree (u)"), schema());
     assertTrue(rows(other, "check table t").startsWith("i is not filled"));
     var rows = new AtomicLong();
-    c.unwrap(SqlSession.class).engine().steps().onProgress(progress -> rows.set(progress.rows()));
+    c.unwrap(Session.class).steps().onProgress(progress -> rows.set(progress.rows()));
     each(c, "create index if not exists I on t(u)");
     assertEquals(8, rows.get());
-    assertTrue(schema().contains("\nCREATE INDEX i ON t(u)"), schema());
+    assertTrue(schema().contains("\nCREATE INDEX i ON t USING btree (u)"), schema());
     assertHealthy();
   }
 
@@ -664,15 +780,18 @@ class OnlineSchemaChangeTest {
     Catalog lost = surviving.nextVersion(List.of(), surviving.numberLast());
     assertEquals(2, lost.all(Definition.Dropped.class).size());
 
-    try (Engine engine = new Engine()) {
-      engine.steps().setRows(10); // Only t is large enough for a range deletion.
-      engine.install(lost);
-      new DroppedDataSweeper(local.database(), engine).sweep(surviving);
-    }
-
+    sweep(lost, 10); // Only t is large enough for a range deletion.
     assertEquals(surviving, stored());
     assertEquals("4", rows(other, "select count(*) from p"));
     assertEquals("20", rows(other, "select count(*) from t"));
+  }
+
+  private void sweep(Catalog catalog, int stepRows) {
+    var steps = new Steps(() -> {}, () -> {});
+    steps.setRows(stepRows);
+    var _ =
+        new DroppedDataSweeper(local.database().withReservedKeys(), steps, catalog)
+            .sweep(_ -> true);
   }
 
   @Test
@@ -697,15 +816,10 @@ class OnlineSchemaChangeTest {
       each(
           other,
           "create table kept(id int primary key)",
-          "insert into kept select x from system_range(1, " + count + ")");
+          "insert into kept select x from generate_series(1, " + count + ") x");
       assertEquals(number, stored().table("kept").orElseThrow().number());
 
-      try (Engine engine = new Engine()) {
-        engine.steps().setRows(4);
-        engine.install(dropped);
-        new DroppedDataSweeper(kv, engine).sweep(before);
-      }
-
+      sweep(dropped, 4);
       assertEquals(String.valueOf(count), rows(other, "select count(*) from kept"));
       each(other, "drop table kept");
       assertEquals(List.of(), kv.scan(SqlKeyLayout.under(SqlKeyLayout.table(number))).list());
@@ -755,7 +869,7 @@ class OnlineSchemaChangeTest {
   void truncateEmptiesALargeTableAtOnce() throws SQLException {
     each(
         c,
-        "insert into t(id) select x from system_range(21, 100)",
+        "insert into t(id) select x from generate_series(21, 100) x",
         "alter table t add foreign key(id) references t",
         "create index i on t(u)",
         "create view v as select count(*) n from t");
@@ -781,7 +895,7 @@ class OnlineSchemaChangeTest {
   void truncateLeavesNoOrphans() throws SQLException {
     each(c, "create table child(t int references t)", "insert into child values (1)");
     assertNotEquals("ok", state(c, "truncate table t"));
-    each(c, "insert into t(id) select x from system_range(21, 100)");
+    each(c, "insert into t(id) select x from generate_series(21, 100) x");
     assertNotEquals("ok", state(c, "truncate table t"));
     assertEquals("100", rows(c, "select count(*) from t"));
   }
@@ -802,8 +916,32 @@ class OnlineSchemaChangeTest {
   @Test
   void theSchemaHasNoCommentOnTheColumnOfAnUnfinishedConversion() throws SQLException {
     each(other, "update t set s = '2024-01-01'");
-    assertTrue(dieAt(2, "alter table t alter column s type date"));
+    assertTrue(dieAt(2, "alter table t alter column s type date using s::date"));
     assertTrue(schema().contains("-- unfinished: COLUMN"), schema());
     assertFalse(schema().contains("COMMENT ON"), schema());
+  }
+
+  @Test
+  void sessionsThatCreateUnrelatedTablesAtOnceAllSucceed() throws Exception {
+    try (var threads = Executors.newFixedThreadPool(2)) {
+      var tasks = new ArrayList<Callable<List<String>>>();
+      for (Connection session : List.of(c, other)) {
+        String prefix = "create table of_" + tasks.size() + "_";
+        tasks.add(
+            () ->
+                IntStream.range(0, 25)
+                    .mapToObj(
+                        i ->
+                            state(
+                                session,
+                                prefix + i + "(id serial primary key, p int references p)"))
+                    .distinct()
+                    .toList());
+      }
+      for (Future<List<String>> states : threads.invokeAll(tasks)) {
+        assertEquals(List.of("ok"), states.get());
+      }
+    }
+    assertEquals(52, stored().all(TableDefinition.class).size());
   }
 }

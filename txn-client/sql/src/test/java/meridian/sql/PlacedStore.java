@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,14 +10,17 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Write;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.Tablespaces;
-import meridian.sql.h2.snapshot.SqlDumpWriter;
+import meridian.sql.engine.dump.Dump;
+import meridian.sql.engine.session.Session;
 import meridian.txn.ClientMessage;
 import meridian.txn.Entry;
 
@@ -52,7 +53,7 @@ final class PlacedStore implements AutoCloseable {
 
   Connection connect() throws SQLException {
     connections.add(local.connect());
-    connections.getLast().unwrap(SqlSession.class).engine().steps().setRows(4);
+    connections.getLast().unwrap(Session.class).steps().setRows(4);
     return connections.getLast();
   }
 
@@ -83,8 +84,7 @@ final class PlacedStore implements AutoCloseable {
   boolean during(String statement, int nth, Action action) throws SQLException {
     var reports = new AtomicInteger();
     Connection c = connect();
-    c.unwrap(SqlSession.class)
-        .engine()
+    c.unwrap(Session.class)
         .steps()
         .onProgress(
             progress -> {
@@ -162,12 +162,7 @@ final class PlacedStore implements AutoCloseable {
   }
 
   static String dump(Connection c) throws SQLException {
-    var text = new StringWriter();
-    c.unwrap(SqlSession.class)
-        .upkeep()
-        .withSnapshot(
-            (then, engine) -> new SqlDumpWriter(engine, then, new PrintWriter(text)).all());
-    return text.toString();
+    return Dump.text(c.unwrap(Database.class), DatabaseId.DEFAULT);
   }
 
   @Override

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,15 +16,18 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import meridian.client.Database;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.engine.dump.Dump;
 import meridian.sql.engine.recorded.RestoredTable;
-import meridian.sql.h2.snapshot.SqlDumpWriter;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +47,7 @@ class SchemaObjectsTest extends Cases {
   }
 
   private Catalog catalog() throws SQLException {
-    return c.unwrap(SqlSession.class).catalog();
+    return c.unwrap(Session.class).catalog();
   }
 
   @Test
@@ -58,7 +59,7 @@ class SchemaObjectsTest extends Cases {
             "delete from app.job where lower(name) = 'job7'",
             "update app.job set tags = null where lower(name) = 'job7'",
             "select * from app.job where lower(name) between 'job7' and 'job8'",
-            "select * from (values 'job7') v(n), app.job j where lower(j.name) = n")) {
+            "select * from (values ('job7')) v(n), app.job j where lower(j.name) = n")) {
       assertTrue(rows(c, "explain " + sql + " and state < 'done'").contains("one_open"), sql);
       assertFalse(rows(c, "explain " + sql).contains("one_open"), sql);
     }
@@ -80,8 +81,8 @@ class SchemaObjectsTest extends Cases {
   @Test
   void largeTablesAreIndexedAndAlteredInSteps() throws SQLException {
     createJobs();
-    c.unwrap(SqlSession.class).engine().steps().setRows(7);
-    fails("23505", "id / 2", "create unique index half on app.job((id / 2))");
+    c.unwrap(Session.class).steps().setRows(7);
+    fails("23505", "is duplicated", "create unique index half on app.job((id / 2))");
     fails("22012", "zero", "create index half on app.job((1 / (id - 50)))");
     run(
         "create unique index half on app.job((id / 2)) where id % 2 = 0",
@@ -93,8 +94,7 @@ class SchemaObjectsTest extends Cases {
         "alter table run add foreign key (name) references app.job(name)");
     fails("23505", "one_open", "insert into app.job(name) values ('JOB9')");
     isIntact("app.job, run");
-    fails("2BP01", "app.job", "alter type app.state rename value 'new' to 'open'");
-    run("drop index app.one_open", "alter type app.state rename value 'new' to 'open'");
+    run("alter type app.state rename value 'new' to 'open'");
     gives("60", "select count(*) from run where state = 'open'");
     isIntact("app.job, run");
   }
@@ -190,13 +190,7 @@ class SchemaObjectsTest extends Cases {
   }
 
   private static String dump(Connection source) throws SQLException {
-    var text = new StringWriter();
-    source
-        .unwrap(SqlSession.class)
-        .upkeep()
-        .withSnapshot(
-            (then, engine) -> new SqlDumpWriter(engine, then, new PrintWriter(text)).all());
-    return text.toString();
+    return Dump.text(source.unwrap(Database.class), DatabaseId.DEFAULT);
   }
 
   @Test
@@ -220,7 +214,7 @@ class SchemaObjectsTest extends Cases {
               saved.addTo(empty, empty.numberLast() + 1).write(tx, empty);
             });
     assertTrue(catalog().schema("other").isPresent());
-    fails("23505", "app.one_open", "insert into app.job(name) values ('a'), ('A')");
+    fails("23505", "one_open", "insert into app.job(name) values ('a'), ('A')");
   }
 
   @Test
@@ -228,7 +222,7 @@ class SchemaObjectsTest extends Cases {
     run("create table parent(id int primary key, n numeric)");
     writeVersionAsReleased();
     run("create index i on parent(n)");
-    assertEquals(List.of(4L), formats());
+    assertEquals(List.of(5L), formats());
     fails("0A000", "remove the statement", "alter catalog upgrade");
   }
 
@@ -237,6 +231,7 @@ class SchemaObjectsTest extends Cases {
     run("create sequence s");
     try (Connection other = local.connect()) {
       assertEquals("1", Local.rows(other, "select nextval('s')"));
+      gives("8", "select last_value from s");
       run("alter sequence s increment by 5");
       // The session had reserved 1 to 8.
       assertEquals("16 21", Local.rows(other, "select nextval('s'), nextval('s')"));
@@ -284,7 +279,7 @@ class SchemaObjectsTest extends Cases {
             });
     try (Connection later = local.connect()) {
       each(later, "insert into old values (5)");
-      assertEquals("23506", state(later, "insert into hidden(id, up) values (1, 5)"));
+      assertEquals("23503", state(later, "insert into hidden(id, up) values (1, 5)"));
     }
   }
 
@@ -294,22 +289,18 @@ class SchemaObjectsTest extends Cases {
     Map.of(
             "create extension postgis",
             "postgis",
-            "create domain d as int[]",
-            "a domain over",
             "create type p as (x int)",
-            "CREATE TYPE",
+            "other than an enum",
             "create or replace procedure f()",
             "CREATE PROCEDURE",
             "create temp table u(a int)",
-            "TEMP TABLE",
-            "create index on t using hnsw (s)",
-            "hnsw",
+            "TEMPORARY",
+            "create index on t using spgist (s)",
+            "spgist",
             "create table u(s text collate \"de_DE\")",
             "de_DE",
             "create table u(a int) inherits (t)",
-            "INHERITS",
-            "insert into t(s) values (array[['a']])",
-            "multidimensional")
+            "INHERITS")
         .forEach((sql, feature) -> fails("0A000", feature, sql));
   }
 
@@ -317,7 +308,7 @@ class SchemaObjectsTest extends Cases {
   void anotherSessionLeavesARestartedSequence() throws SQLException {
     run("create sequence \"order-ids\"");
     String draw =
-        "select min(n), max(n) from (select nextval('order-ids') n from generate_series(1, %d)) x";
+        "select min(n), max(n) from (select nextval('\"order-ids\"') n from generate_series(1, %d)) x";
     try (Connection other = local.connect()) {
       each(other, draw.formatted(8));
       run("alter sequence \"order-ids\" restart");
@@ -330,12 +321,13 @@ class SchemaObjectsTest extends Cases {
   void renamingALabelChangesNothingElse() throws SQLException {
     run(
         "create type e as enum ('a')",
-        "create table p(k e primary key, n int on update 9)",
+        "create table p(k e primary key, n int default 9)",
         "create table child(k e references p on update set null)",
-        "insert into p values ('a', 1)");
-    fails("2BP01", "child", "alter type e rename value 'a' to 'b'");
-    run("drop table child", "alter type e rename value 'a' to 'b'");
+        "insert into p values ('a', 1)",
+        "insert into child values ('a')",
+        "alter type e rename value 'a' to 'b'");
     gives("b 1", "table p");
+    gives("b", "table child");
   }
 
   @Test
@@ -357,7 +349,7 @@ class SchemaObjectsTest extends Cases {
         "alter table t alter k type bigint");
     fails(
         "23505",
-        "i on t",
+        "\"i\"",
         "insert into t values (1, '2023-12-31 20:00:00+00'), (1, '2023-12-31 20:00:00+00')");
   }
 
@@ -371,7 +363,8 @@ class SchemaObjectsTest extends Cases {
         "drop type spare cascade",
         "drop table if exists a.b cascade");
     gives("0", "select count(*) from v");
-    fails("2BP01", "v has", "alter type größe rename to size");
+    run("alter type größe rename to size");
+    gives("0", "select count(*) from v");
     run(
         "create view x as select 1 n",
         "create view y as select (select n from x) n",

@@ -24,6 +24,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
+import meridian.sql.engine.session.Session;
 import meridian.txn.Entry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class TablespaceTest {
   private static final String COLUMNS = "(id int primary key, email text unique, n int)";
   private static final String ROWS =
-      "insert into t select x, 'secret' || x, x from system_range(1, 12)";
+      "insert into t select x, 'secret' || x, x from generate_series(1, 12) x";
   private static final Set<String> EVERYWHERE = Set.of("eu", "us", "pg_default");
 
   private final PlacedStore store = new PlacedStore();
@@ -66,8 +67,8 @@ class TablespaceTest {
     each(
         c,
         "create table t(id text primary key, email text unique, n int) tablespace eu",
-        "insert into t select 'secret' || x, 'secret' || x, x from system_range(1, 1100)");
-    c.unwrap(SqlSession.class).engine().steps().setRows(40);
+        "insert into t select 'secret' || x, 'secret' || x, x from generate_series(1, 1100) x");
+    c.unwrap(Session.class).steps().setRows(40);
     for (String change :
         List.of(
             "analyze t",
@@ -75,7 +76,7 @@ class TablespaceTest {
             "alter table t alter column n type numeric(12, 2)",
             "alter table t alter column n type text using 'secret' || n",
             "alter table t rename to u; alter table u rename to t",
-            "alter table t drop primary key",
+            "alter table t drop constraint t_pkey",
             "truncate t",
             "insert into t values ('secret', 'secret', 'secret')",
             "truncate t; alter table t add primary key(id); insert into t(id) values ('secret')")) {
@@ -84,7 +85,7 @@ class TablespaceTest {
           change.equals("truncate t") ? Set.of() : Set.of("eu"), store.holdersOf("secret"), change);
       assertEquals("eu", placement(), change);
     }
-    each(c, "insert into t select 'secret' || x, null, null from system_range(1, 20)");
+    each(c, "insert into t select 'secret' || x, null, null from generate_series(1, 20) x");
     assertTrue(store.during("create index by_id on t(n, id)", 1, PlacedStore.DIE));
     assertEquals(Set.of("eu"), store.holdersOf("secret"));
     each(c, "create table copy tablespace eu as select * from t", "drop table t");
@@ -223,7 +224,7 @@ class TablespaceTest {
         "select * from t where email = 'secret3'");
     assertEquals(Set.of("us"), store.read(c, "select * from t where email = 'secret2'"));
     assertEquals(Set.of("us"), store.read(c, "insert into child values (2, 2)"));
-    assertEquals("23506", state(c, "insert into child values (3, 99)"));
+    assertEquals("23503", state(c, "insert into child values (3, 99)"));
     each(c, "set meridian.home = eu");
     assertEquals(Set.of("eu"), store.read(c, "select * from t where email = 'secret2'"));
     each(c, "begin", "delete from t where id = 1", "update t set n = 0 where id = 2");
@@ -309,8 +310,9 @@ class TablespaceTest {
       assertEquals(dump, PlacedStore.dump(copy));
     }
     assertTrue(
-        dump.startsWith(
-            "CREATE TABLESPACE IF NOT EXISTS eu WITH (regions = 'belgium', survive = 'node');"),
+        dump.substring(0, dump.indexOf("CREATE TABLE "))
+            .contains(
+                "CREATE TABLESPACE IF NOT EXISTS eu WITH (regions = 'belgium', survive = 'node');"),
         dump);
     assertTrue(
         dump.contains(") TABLESPACE eu;") && dump.contains(") WITH (replicated = true);"), dump);
@@ -333,7 +335,7 @@ class TablespaceTest {
         CatalogFence.raise(kv, new ClusterEpoch(1, 1, 1), List.of()).keySet());
     each(other, "insert into t values (50, 'after', 0)");
     assertEquals(Set.of("pg_default"), store.holdersOf("after"));
-    assertEquals("42S02", state(other, "insert into lost values (1)"));
+    assertEquals("42P01", state(other, "insert into lost values (1)"));
     assertEquals("55000", state(c, "alter table t set tablespace eu"));
   }
 
@@ -373,7 +375,7 @@ class TablespaceTest {
       {"42P16", "create table u(a int) with (replicated) tablespace eu"},
       {"22023", "create table u(a int) with (replicated = 2)"},
       {"42704", "alter table t set tablespace x"},
-      {"42S02", "alter table u set tablespace eu"},
+      {"42P01", "alter table u set tablespace eu"},
       {"0A000", "alter table if exists t set tablespace us"},
       {"0A000", "alter table t set tablespace us, add column b int"},
       {"0A000", "alter table t add column b int, set tablespace us"},

@@ -82,6 +82,13 @@ public record Catalog(
     return new Catalog(version, numberLast, definitions, extent, numbers);
   }
 
+  /// @throws MissingDefinitions unless it holds all definitions of an extent
+  public void require(Extent needed) {
+    if (!extent.covers(needed)) {
+      throw new MissingDefinitions(needed);
+    }
+  }
+
   /// Whether a recovery lies between this version and another; see [CatalogFence].
   public boolean isOfOtherEpoch(Catalog other) {
     return version / CatalogFence.VERSION_STEP != other.version / CatalogFence.VERSION_STEP;
@@ -308,7 +315,12 @@ public record Catalog(
   }
 
   /// Makes an edited copy of this catalog its next version.
+  ///
+  /// @throws MissingDefinitions if the edit might be another with all definitions
   public Catalog nextVersion(Catalog edited) {
+    if (!extent.isWhole()) {
+      require(CatalogIndex.requiredBy(this, edited));
+    }
     long next = version + 1;
     var after = new TreeMap<>(edited.definitions);
     long last = edited.numberLast;
@@ -407,9 +419,11 @@ public record Catalog(
       }
     }
     List<Long> tables = tablesWhere(table -> reached.contains(table.number()));
-    return tables.isEmpty() && definitions.containsKey(view.number())
-        ? tablesWhere(_ -> true)
-        : tables;
+    if (!tables.isEmpty() || !definitions.containsKey(view.number())) {
+      return tables;
+    }
+    require(Extent.WHOLE);
+    return tablesWhere(_ -> true);
   }
 
   private List<Long> tablesWhere(Predicate<TableDefinition> test) {

@@ -16,6 +16,7 @@ import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
+import meridian.sql.codec.TupleWriter;
 
 /// Lists the definitions of a large catalog by their [terms][DefinitionTerms], so that a session
 /// can load only those that it uses, and those connected to them.
@@ -25,7 +26,7 @@ import meridian.model.Value;
 /// next schema change completes it again. A surplus entry only costs a read.
 public final class CatalogIndex {
   /// The most definitions for which loading all at once is cheaper than a request for each table.
-  static final int SMALL_CATALOG = 128;
+  public static final int SMALL_CATALOG = 128;
 
   /// The most terms that a session tracks, and would have to read again after a schema change.
   private static final int TERMS_MAX = 20_000;
@@ -67,7 +68,14 @@ public final class CatalogIndex {
   }
 
   private static boolean isComplete(ReadTransaction tx, DatabaseId database, long version) {
-    return tx.get(SqlKeyLayout.indexedVersion(database)).equals(Optional.of(Value.number(version)));
+    return tx.get(SqlKeyLayout.indexedVersion(database)).equals(Optional.of(mark(version)));
+  }
+
+  /// An index of release 0.5.0 has the bare version, and lacks the terms of format 5. So a catalog
+  /// that is loaded in parts has no definition of an earlier format.
+  private static Value mark(long version) {
+    return Value.wrap(
+        new TupleWriter().integer(version).integer(DefinitionCodec.FORMAT_LAST).toBytes());
   }
 
   /// Adds the definitions with some terms, and then those that share a term with them, and so on.
@@ -89,7 +97,7 @@ public final class CatalogIndex {
         long number = SqlKeyLayout.number(database, row.getKey());
         Definition definition = DefinitionCodec.decode(number, row.getValue());
         var links = new DefinitionTerms(definition);
-        if (links.isOpenEnded() || DefinitionCodec.isFormer(definition, row.getValue())) {
+        if (links.isOpenEnded()) {
           return database.catalog(tx);
         }
         definitions.put(number, definition);
@@ -130,6 +138,10 @@ public final class CatalogIndex {
   /// catalog: the users of each name that it has chosen, and the relations that a new name may hide
   /// in a search path.
   public static Extent requiredBy(Catalog before, Catalog after) {
+    // Any table may use a schema, a type, a function or a tablespace.
+    if (!shared(before).equals(shared(after))) {
+      return Extent.WHOLE;
+    }
     var terms = new HashSet<String>();
     for (Definition one : after.definitions().values()) {
       Definition old = before.definitions().get(one.number());
@@ -153,11 +165,20 @@ public final class CatalogIndex {
     return new Extent(false, terms);
   }
 
+  private static List<Definition.Auxiliary> shared(Catalog catalog) {
+    return catalog.all(Definition.Auxiliary.class).stream()
+        .filter(one -> !(one instanceof Definition.Comment))
+        .toList();
+  }
+
   /// Updates the index for a change whose definitions the transaction has written.
   static void write(Transaction tx, Catalog before, Catalog after) {
     boolean isWhole = after.extent().isWhole();
     // A recovery may have lost any entry, and must not depend on the shard that holds the index.
-    if (isWhole && (after.definitions().size() <= SMALL_CATALOG || after.isOfOtherEpoch(before))) {
+    if (isWhole
+        && (after.definitions().size() <= SMALL_CATALOG
+            || after.isOfOtherEpoch(before)
+            || !after.former().isEmpty())) {
       return;
     }
     boolean wasComplete = isComplete(tx, after.database(), before.version());
@@ -171,7 +192,7 @@ public final class CatalogIndex {
     if (added.size() + removed.size() <= WRITES_MAX) {
       added.forEach(key -> tx.put(key, Value.EMPTY));
       removed.forEach(tx::delete);
-      tx.put(SqlKeyLayout.indexedVersion(after.database()), Value.number(after.version()));
+      tx.put(SqlKeyLayout.indexedVersion(after.database()), mark(after.version()));
     }
   }
 

@@ -11,18 +11,32 @@ public sealed interface ConstraintDefinition {
     return ConstraintTiming.NOT_DEFERRABLE;
   }
 
+  /// Whether all stored rows are known to satisfy it. After NOT VALID, only later writes must.
+  default boolean isValid() {
+    return true;
+  }
+
   /// Returns a copy with another timing, which only a foreign key has.
   default ConstraintDefinition timed(ConstraintTiming other) {
-    return with(name(), other);
+    return with(name(), other, isValid());
   }
 
   default ConstraintDefinition named(String other) {
-    return with(other, timing());
+    return with(other, timing(), isValid());
   }
 
-  private ConstraintDefinition with(String other, ConstraintTiming timing) {
+  default ConstraintDefinition valid(boolean holds) {
+    return with(name(), timing(), holds);
+  }
+
+  /// The clauses that follow it in SQL, each after a blank.
+  default String attributes() {
+    return timing().clause() + (isValid() ? "" : " NOT VALID");
+  }
+
+  private ConstraintDefinition with(String other, ConstraintTiming timing, boolean isValid) {
     return switch (this) {
-      case Check check -> new Check(other, check.expression);
+      case Check check -> new Check(other, check.expression, isValid);
       case Unique key -> new Unique(other, key.places, key.index, key.isPrimary);
       case ForeignKey key ->
           new ForeignKey(
@@ -34,7 +48,8 @@ public sealed interface ConstraintDefinition {
               key.key,
               key.onDelete,
               key.onUpdate,
-              timing);
+              timing,
+              isValid);
     };
   }
 
@@ -58,7 +73,11 @@ public sealed interface ConstraintDefinition {
   }
 
   /// A CHECK constraint: a SQL expression that must not be false for any row.
-  record Check(String name, String expression) implements ConstraintDefinition {}
+  record Check(String name, String expression, boolean isValid) implements ConstraintDefinition {
+    public Check(String name, String expression) {
+      this(name, expression, true);
+    }
+  }
 
   /// A foreign key: each row must reference a parent row, unless one of these columns is NULL.
   ///
@@ -75,11 +94,25 @@ public sealed interface ConstraintDefinition {
       String key,
       Action onDelete,
       Action onUpdate,
-      ConstraintTiming timing)
+      ConstraintTiming timing,
+      boolean isValid)
       implements ConstraintDefinition {
     public ForeignKey {
       places = List.copyOf(places);
       parentPlaces = List.copyOf(parentPlaces);
+    }
+
+    public ForeignKey(
+        String name,
+        List<Integer> places,
+        int index,
+        long parent,
+        List<Integer> parentPlaces,
+        String key,
+        Action onDelete,
+        Action onUpdate,
+        ConstraintTiming timing) {
+      this(name, places, index, parent, parentPlaces, key, onDelete, onUpdate, timing, true);
     }
 
     /// Whether a deletion or an update of the parent can change its children.
@@ -89,7 +122,7 @@ public sealed interface ConstraintDefinition {
 
     ForeignKey on(List<Integer> others) {
       return new ForeignKey(
-          name, others, index, parent, parentPlaces, key, onDelete, onUpdate, timing);
+          name, others, index, parent, parentPlaces, key, onDelete, onUpdate, timing, isValid);
     }
 
     /// Returns a copy with another index, parent table and referenced constraint.
@@ -103,7 +136,8 @@ public sealed interface ConstraintDefinition {
           otherKey,
           onDelete,
           onUpdate,
-          timing);
+          timing,
+          isValid);
     }
   }
 

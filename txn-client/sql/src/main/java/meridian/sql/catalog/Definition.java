@@ -56,19 +56,22 @@ public sealed interface Definition {
       return new Sequence(number, name, first, step, least, most, isIdentity);
     }
 
-    /// Converts the counter of a sequence that differs only in its step. The next value then lies
-    /// at least one new step beyond all that were taken.
+    /// Converts the counter of a sequence with another start or step. The next value then lies at
+    /// least one new step beyond all that were taken.
     public long counterAfter(Sequence old, long taken) {
-      return taken == 0
-          ? 0
-          : new BigDecimal(
-                  BigInteger.valueOf(taken)
-                      .min(old.count())
-                      .subtract(BigInteger.ONE)
-                      .multiply(BigInteger.valueOf(old.step)))
-              .divide(BigDecimal.valueOf(step), RoundingMode.CEILING)
-              .add(BigDecimal.ONE)
-              .longValueExact();
+      BigInteger position =
+          BigInteger.valueOf(taken)
+              .min(old.count())
+              .subtract(taken > 0 ? BigInteger.ONE : BigInteger.ZERO);
+      BigInteger distance =
+          position
+              .multiply(BigInteger.valueOf(old.step))
+              .add(BigInteger.valueOf(old.first))
+              .subtract(BigInteger.valueOf(first));
+      return new BigDecimal(distance)
+          .divide(BigDecimal.valueOf(step), RoundingMode.CEILING)
+          .add(taken > 0 ? BigDecimal.ONE : BigDecimal.ZERO)
+          .longValueExact();
     }
 
     /// The options of CREATE SEQUENCE that give its values.
@@ -153,6 +156,22 @@ public sealed interface Definition {
           regions.stream().map(RegionId::new).toList(),
           survival == Survival.NONE ? 1 : 3,
           survival == Survival.REGION);
+    }
+  }
+
+  /// A comment on an object whose own definition has no place for one.
+  ///
+  /// @param owner the number of the object, or of the relation that it is part of; 0 for `public`
+  /// @param part empty for the owner itself, or else `index`, `constraint` or `column`
+  /// @param name that of the part. A view's column is given by its position.
+  record Comment(long number, long owner, String part, String name, String text)
+      implements Auxiliary {
+    public static final String INDEX = "index";
+    public static final String CONSTRAINT = "constraint";
+    public static final String COLUMN = "column";
+
+    public Comment on(long otherOwner, String otherName) {
+      return new Comment(number, otherOwner, part, otherName, text);
     }
   }
 

@@ -45,6 +45,7 @@ final class DefinitionCodec {
   private static final int FUNCTION = 9;
   private static final int TRIGGER = 10;
   private static final int TABLESPACE = 11;
+  private static final int COMMENT = 12;
 
   private static final int COPIES = 1;
   private static final int BY_COLUMN = 2;
@@ -106,7 +107,14 @@ final class DefinitionCodec {
         writeAll(out, tablespace.regions(), out::text);
         out.text(tablespace.survival().name()).text(tablespace.state().name());
       }
-      case TableDefinition table -> write(out, table);
+      case Definition.Comment comment ->
+          out.text("comment " + comment.number())
+              .integer(COMMENT)
+              .integer(comment.owner())
+              .text(comment.part())
+              .text(comment.name())
+              .text(comment.text());
+      case TableDefinition table -> write(out, table, isFormer);
       case ViewDefinition view -> {
         out.text(view.name()).integer(VIEW);
         writeAll(out, view.columns(), out::text);
@@ -135,7 +143,7 @@ final class DefinitionCodec {
     return Value.wrap(out.toBytes());
   }
 
-  private static void write(TupleWriter out, TableDefinition table) {
+  private static void write(TupleWriter out, TableDefinition table, boolean isFormer) {
     out.text(table.name()).integer(TABLE).integer(table.stamp());
     writeAll(out, table.columns(), column -> write(out, column));
     out.integer(table.placesUsed());
@@ -154,8 +162,14 @@ final class DefinitionCodec {
     out.text(table.contents().name());
     write(out, table.placement());
     out.integer(DIALECT);
+    boolean hasAdditions =
+        !isFormer
+            && (!table.constraints().stream().allMatch(ConstraintDefinition::isValid)
+                || table.indexes().stream().anyMatch(one -> !one.declared().included().isEmpty()));
     boolean hasIndexDeclarations =
-        table.indexes().stream().anyMatch(one -> !one.declared().equals(IndexDeclaration.NONE));
+        hasAdditions
+            || table.indexes().stream()
+                .anyMatch(one -> !one.declared().equals(IndexDeclaration.NONE));
     boolean hasTimings = hasIndexDeclarations || table.hasDeferrableConstraint();
     if (hasTimings
         || table.columns().stream()
@@ -169,6 +183,10 @@ final class DefinitionCodec {
       for (IndexDefinition index : table.indexes()) {
         writeAll(out.text(index.declared().method()), index.declared().classes(), out::text);
       }
+    }
+    if (hasAdditions) {
+      table.constraints().forEach(one -> out.bool(one.isValid()));
+      table.indexes().forEach(one -> writeAll(out, one.declared().included(), out::integer));
     }
   }
 
@@ -292,6 +310,8 @@ final class DefinitionCodec {
                   in.bool(),
                   optional(in, () -> term(in)),
                   readAll(in, () -> new Definition.Domain.Check(in.text(), term(in))));
+          case COMMENT ->
+              new Definition.Comment(number, in.integer(), in.text(), in.text(), in.text());
           case FUNCTION -> RoutineCodec.function(number, in);
           case TRIGGER -> RoutineCodec.trigger(number, in);
           case EXTENSION -> new Definition.Extension(number, in.text(), in.text());
@@ -348,9 +368,16 @@ final class DefinitionCodec {
     if (!in.isAtEnd()) {
       table = table.mapConstraints(one -> one.timed(ConstraintTiming.valueOf(in.text())));
     }
+    if (!in.isAtEnd()) {
+      table =
+          table.mapIndexes(one -> one.with(new IndexDeclaration(in.text(), readAll(in, in::text))));
+    }
+    // Only format 5 has these.
     return in.isAtEnd()
         ? table
-        : table.mapIndexes(one -> one.with(new IndexDeclaration(in.text(), readAll(in, in::text))));
+        : table
+            .mapConstraints(one -> one.valid(in.bool()))
+            .mapIndexes(one -> one.with(one.declared().including(places(in))));
   }
 
   private static ColumnDeclaration declaration(TupleReader in) {

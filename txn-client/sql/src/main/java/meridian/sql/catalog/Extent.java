@@ -32,6 +32,15 @@ public record Extent(boolean isWhole, Set<String> terms) {
     return new Extent(false, stored.stream().map(Extent::term).collect(Collectors.toSet()));
   }
 
+  /// Returns the extent of some definitions, and of those that refer to them.
+  public static Extent ofNumbers(Collection<Long> numbers) {
+    return new Extent(false, numbers.stream().map(Extent::term).collect(Collectors.toSet()));
+  }
+
+  static String term(long number) {
+    return "#" + number;
+  }
+
   /// Names have the same term if `equalsIgnoreCase` or H2 finds them equal. The former compares
   /// single characters, and the latter whole texts in upper case.
   static String term(String name) {

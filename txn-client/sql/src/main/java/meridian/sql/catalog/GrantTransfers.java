@@ -95,6 +95,6 @@ public final class GrantTransfers {
   }
 
   private static List<Long> sequences(Catalog catalog, long table) {
-    return catalog.table(table).map(TableDefinition::identitySequences).orElse(List.of());
+    return catalog.table(table).map(TableDefinition::columnSequences).orElse(List.of());
   }
 }

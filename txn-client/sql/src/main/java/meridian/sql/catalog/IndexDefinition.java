@@ -90,7 +90,9 @@ public record IndexDefinition(
         .map(
             all ->
                 new IndexDeclaration(
-                    all.hasEntries() ? declared.method() : all.method(), all.classes()))
+                    all.hasEntries() ? declared.method() : all.method(),
+                    all.classes(),
+                    declared.included()))
         .orElse(declared);
   }
 

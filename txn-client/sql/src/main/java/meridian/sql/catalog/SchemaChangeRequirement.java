@@ -81,7 +81,7 @@ public sealed interface SchemaChangeRequirement {
     List<ConstraintDefinition> added =
         wanted.constraints().stream().filter(one -> old.constraint(one.name()).isEmpty()).toList();
     for (ConstraintDefinition constraint : added) {
-      if (constraint instanceof ConstraintDefinition.Check(String name, String expression)) {
+      if (constraint instanceof ConstraintDefinition.Check(String name, String expression, _)) {
         all.add(condition(old, expression, "constraint " + name, "23513"));
       }
     }

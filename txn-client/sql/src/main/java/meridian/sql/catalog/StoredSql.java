@@ -1,5 +1,6 @@
 package meridian.sql.catalog;
 
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Identifiers;
@@ -44,6 +45,17 @@ public final class StoredSql {
   /// A quick test that errs only towards true.
   static boolean mayName(String sql, long number) {
     return isCurrent(sql) && sql.contains(qualifier(number));
+  }
+
+  /// Returns the numbers of the objects that a text names, and perhaps others.
+  static List<Long> mayName(String sql) {
+    return isCurrent(sql)
+        ? QUALIFIER
+            .matcher(sql)
+            .results()
+            .map(one -> Long.valueOf(one.group().substring(1)))
+            .toList()
+        : List.of();
   }
 
   static boolean mayNameAny(String sql) {

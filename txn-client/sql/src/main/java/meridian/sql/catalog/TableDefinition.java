@@ -196,8 +196,8 @@ public record TableDefinition(
     return mapColumns(column -> column.mapFilling(change))
         .mapConstraints(
             one ->
-                one instanceof ConstraintDefinition.Check(String check, String sql)
-                    ? new ConstraintDefinition.Check(check, change.apply(sql))
+                one instanceof ConstraintDefinition.Check(String check, String sql, boolean isValid)
+                    ? new ConstraintDefinition.Check(check, change.apply(sql), isValid)
                     : one)
         .mapTerms(term -> term.map(change));
   }
@@ -230,7 +230,11 @@ public record TableDefinition(
   public TableDefinition mapPlaces(UnaryOperator<Integer> change) {
     UnaryOperator<List<Integer>> all = places -> places.stream().map(change).toList();
     return mapColumns(column -> column.at(change.apply(column.place())))
-        .mapIndexes(index -> index.on(all.apply(index.places())))
+        .mapIndexes(
+            index ->
+                index
+                    .on(all.apply(index.places()))
+                    .with(index.declared().including(all.apply(index.declared().included()))))
         .mapConstraints(
             one ->
                 switch (one) {
@@ -376,9 +380,25 @@ public record TableDefinition(
         .toList();
   }
 
+  /// The numbers of the sequences of its identity and serial columns, which a grant on it covers.
+  public List<Long> columnSequences() {
+    Stream<Long> ofSerials =
+        columns.stream()
+            .flatMap(
+                column ->
+                    column.declared().ownedSequences().stream()
+                        .filter(
+                            number ->
+                                column.filling()
+                                        instanceof ColumnDefinition.Filling.Default(String sql)
+                                    && StoredSql.mayName(sql, number)));
+    return Stream.concat(identitySequences().stream(), ofSerials).toList();
+  }
+
   /// Whether one of its columns may draw values from a sequence.
   boolean uses(Definition.Sequence sequence) {
     return expressions()
+            .filter(sql -> !StoredSql.isCurrent(sql))
             .anyMatch(sql -> sql.contains(sequence.name()) || sql.contains("VALUE FOR \"main\".U&"))
         || expressions().anyMatch(sql -> StoredSql.mayName(sql, sequence.number()))
         || identitySequences().contains(sequence.number());

@@ -20,6 +20,10 @@ public interface Definer {
   /// conflict. The work starts from the current catalog, and is undone if it throws.
   <T> T step(Function<Step, T> work);
 
+  /// Like [#step], for work that changes no definition. It relies on the stamps of the tables that
+  /// it reads, so it does not conflict with changes of others.
+  <T> T withKnownDefinitions(Function<Step, T> work);
+
   /// Edits the catalog in one step.
   default void redefine(BiFunction<Transaction, Catalog, Catalog> edit) {
     var _ =

@@ -5,6 +5,7 @@ import static meridian.sql.engine.types.TextType.TEXT;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import meridian.sql.catalog.Extent;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.bind.Variables;
 import meridian.sql.engine.catalog.Batches;
@@ -58,6 +59,9 @@ public final class PreparedQuery {
     this.dependencies = new Dependencies(bound.command());
     this.readsCatalog = bound.readsCatalog() || dependencies.readsCatalog;
     if (context instanceof StorageContext stored) {
+      if (dependencies.readsCatalog) {
+        stored.catalog().stored().require(Extent.WHOLE);
+      }
       // An INSERT needs no statistics, and would leave those of an empty table in the cache.
       dependencies.tables.stream()
           .filter(table -> dependencies.scans.stream().anyMatch(scan -> scan.table().equals(table)))

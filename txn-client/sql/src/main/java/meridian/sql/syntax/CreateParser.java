@@ -129,7 +129,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
   private Statement view(boolean replaces) {
     List<String> name = in.qualifiedName();
     List<String> columns = in.names();
-    in.refuse("WITH", "a view has no options");
+    common.elements().ignoredParameters();
     in.expect("AS");
     String query = query();
     in.refuse("WITH", "views cannot be changed, so they have no CHECK OPTION");
@@ -149,7 +149,8 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     boolean areNullsEqual = clauses.areNullsEqual();
     clauses.ignoredParameters();
     var options =
-        new TableElement.IndexOptions(areNullsEqual, included, in.after("TABLESPACE", in::name));
+        new TableElement.IndexOptions(
+            areNullsEqual, included, in.after("TABLESPACE", in::name), false);
     return new SchemaStatement.CreateIndex(
         name,
         ifNotExists,
@@ -183,14 +184,20 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     // Every collation that is accepted has the same order, and an index is read in both directions.
     common.elements().collation();
     String operatorClass = new IndexParser(in, queries.expressions()).operatorClass();
-    in.takeAny("ASC", "DESC");
-    in.takeAny("NULLS FIRST", "NULLS LAST");
-    return new Statement.Term(value, source, operatorClass);
+    boolean isDescending = in.takeAny("ASC", "DESC").equals("DESC");
+    String unusual = isDescending ? "NULLS LAST" : "NULLS FIRST";
+    String order =
+        (isDescending ? " DESC" : "")
+            + (in.takeAny("NULLS FIRST", "NULLS LAST").equals(unusual) ? " " + unusual : "");
+    return new Statement.Term(value, source, (operatorClass + order).strip());
   }
 
   private Statement schema() {
     boolean ifNotExists = ifNotExists();
-    in.refuse("AUTHORIZATION", "name the schema");
+    if (in.take("AUTHORIZATION")) {
+      List.of("CURRENT_USER", "CURRENT_ROLE", "SESSION_USER")
+          .forEach(word -> in.refuse(word, "name the schema"));
+    }
     String name = in.name();
     in.after("AUTHORIZATION", in::label);
     in.refuse("CREATE", "create the schema first, and then its objects");
@@ -203,7 +210,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     String name = in.name();
     in.take("WITH");
     Optional<String> schema = in.after("SCHEMA", in::name);
-    in.refuse("VERSION", "leave it out");
+    in.after("VERSION", in::next);
     in.take("CASCADE");
     return new SchemaStatement.CreateExtension(name, ifNotExists, schema);
   }

@@ -18,7 +18,7 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
   /// Meridian's own storage parameters, and those that only tune PostgreSQL.
   private static final Pattern PARAMETERS =
       Pattern.compile(
-          "replicated|tablespace_column|primary_key|key_column|fillfactor|parallel_workers|deduplicate_items|fastupdate|pages_per_range|n_distinct|oids|(toast\\.)?(autovacuum|vacuum)_\\w+");
+          "replicated|tablespace_column|primary_key|key_column|fillfactor|parallel_workers|deduplicate_items|fastupdate|pages_per_range|autosummarize|buffering|gin_pending_list_limit|n_distinct(_inherited)?|toast_tuple_target|user_catalog_table|security_(barrier|invoker)|oids|(toast\\.)?(log_autovacuum|autovacuum|vacuum)_\\w+");
 
   TableElement element() {
     in.refuse("LIKE", "use CREATE TABLE ... AS SELECT");
@@ -132,11 +132,7 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
         in.expect("REFERENCES");
         yield references(name, columns, true);
       }
-      default -> {
-        Constraint key = key(name, kind.equals("PRIMARY KEY"), column);
-        immediate();
-        yield key;
-      }
+      default -> key(name, kind.equals("PRIMARY KEY"), column);
     };
   }
 
@@ -153,7 +149,9 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
 
   private Constraint key(Optional<String> name, boolean isPrimary, Optional<String> column) {
     if (column.isEmpty() && in.take("USING", "INDEX")) {
-      return new TableElement.KeyOfIndex(name, isPrimary, in.name());
+      var key = new TableElement.KeyOfIndex(name, isPrimary, in.name());
+      immediate();
+      return key;
     }
     boolean areNullsEqual = !isPrimary && areNullsEqual();
     List<String> columns = column.map(List::of).orElseGet(this::columns);
@@ -165,7 +163,8 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
         name,
         isPrimary,
         columns,
-        new TableElement.IndexOptions(areNullsEqual, included, tablespace));
+        new TableElement.IndexOptions(
+            areNullsEqual, included, tablespace, ConstraintTiming.parse(in).isDeferrable()));
   }
 
   boolean areNullsEqual() {

@@ -60,7 +60,12 @@ public sealed interface TableElement {
       implements Constraint {}
 
   /// The clauses that keys share with CREATE INDEX.
-  record IndexOptions(boolean areNullsEqual, List<String> included, Optional<String> tablespace) {
-    public static final IndexOptions NONE = new IndexOptions(false, List.of(), Optional.empty());
+  record IndexOptions(
+      boolean areNullsEqual,
+      List<String> included,
+      Optional<String> tablespace,
+      boolean isDeferrable) {
+    public static final IndexOptions NONE =
+        new IndexOptions(false, List.of(), Optional.empty(), false);
   }
 }

@@ -118,15 +118,14 @@ class OnlineChangeTest {
           "insert into t values (6000, 1, 7), (6001, null, 0)");
       TableDefinition before = table(store);
       assertEquals(
-          List.of("23502", "23505", "23503", "23502", "23514", "23514", "0A000"),
+          List.of("23502", "23505", "23503", "23502", "23514", "23514"),
           Stream.of(
                   "alter table t add z int not null",
                   "create unique index on t(a)",
                   "alter table t add foreign key (b) references p",
                   "alter table t alter a set not null",
                   "alter table t add check (b < 7)",
-                  "alter table t drop constraint c, add constraint c check (b < 7)",
-                  "alter table t add check (b < 7) not valid")
+                  "alter table t drop constraint c, add constraint c check (b < 7)")
               .map(session::state)
               .toList());
       assertEquals(before.indexes(), table(store).indexes());

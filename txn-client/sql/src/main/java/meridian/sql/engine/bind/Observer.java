@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import java.util.function.Supplier;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
@@ -16,4 +17,9 @@ public interface Observer {
 
   /// Reports the value that a literal of type `unknown` is read as.
   default void literal(Scalar.Constant unknown, Scalar.Constant value) {}
+
+  /// Binds the expression that a function stands for, whose offsets are not those of the text.
+  default Scalar inlined(Supplier<Scalar> binding) {
+    return binding.get();
+  }
 }

@@ -170,7 +170,9 @@ record ScalarBinder(Binder binder, Scope scope) {
     binder.variables = Variables.NONE;
     // Its errors belong at the place of the call, not at a place in this text.
     try {
-      return (Call) binder.scalars(inner).bind(StatementParser.expression(text));
+      return (Call)
+          binder.observer.inlined(
+              () -> binder.scalars(inner).bind(StatementParser.expression(text)));
     } catch (SqlError invalid) {
       throw new SqlError(invalid.state(), String.valueOf(invalid.getMessage()));
     } finally {

@@ -67,6 +67,7 @@ record Alterations(Draft draft) {
       throw SqlError.unsupported("a default or an identity in a view", "views cannot be changed");
     }
     long table = draft.lookup().table(statement.name()).number();
+    draft.requireSettled(draft.table(table), "ALTER TABLE");
     var added = new ArrayList<TableAction>();
     for (Pass pass : Pass.values()) {
       List<TableAction> actions =
@@ -136,10 +137,12 @@ record Alterations(Draft draft) {
                       new Drops(draft)
                           .drop(List.of(new Part.Constraint(number, found.name())), cascades));
       case Validate(String name) -> {
-        if (Lookup.constraint(table, name) instanceof ConstraintDefinition.Unique) {
+        ConstraintDefinition found = Lookup.constraint(table, name);
+        if (found instanceof ConstraintDefinition.Unique) {
           throw SqlState.WRONG_OBJECT_TYPE.error(
               "constraint \"%s\" is not a foreign key or check constraint", name);
         }
+        draft.put(table.mapConstraints(one -> one.equals(found) ? one.valid(true) : one));
       }
       case SetTiming(String name, ConstraintTiming timing) -> {
         if (!(Lookup.constraint(table, name) instanceof ConstraintDefinition.ForeignKey key)) {

@@ -19,8 +19,8 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.codec.TupleReader;
 import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Field;
 import meridian.sql.syntax.SqlError;
@@ -51,12 +51,7 @@ record Completion(Draft draft) {
       addWork();
     }
     return new SchemaChange(
-        command,
-        draft.stored(),
-        List.copyOf(draft.work),
-        List.copyOf(draft.notices),
-        draft.isNotValid,
-        inPlace);
+        command, draft.stored(), List.copyOf(draft.work), List.copyOf(draft.notices), inPlace);
   }
 
   /// Returns the columns of a view, unless it cannot be bound.
@@ -146,9 +141,10 @@ record Completion(Draft draft) {
   private void compare(TableDefinition old, TableDefinition table, List<Part.Constraint> parents) {
     long number = table.number();
     for (ForeignKey key : table.constraints(ForeignKey.class)) {
-      if ((Guards.needsProof(key) && !Guards.holds(old, key))
-          || isComputed(number, key.places())
-          || isComputed(key.parent(), key.parentPlaces())) {
+      if (Guards.needsProof(key)
+          && (!Guards.holds(old, key)
+              || isComputed(number, key.places())
+              || isComputed(key.parent(), key.parentPlaces()))) {
         parents.add(new Part.Constraint(number, key.name()));
       }
     }
@@ -198,20 +194,9 @@ record Completion(Draft draft) {
     var values = new TreeMap<>(computed);
     int placesBefore = draft.before.stored().table(from).orElseThrow().placesUsed();
     for (ColumnDefinition column : draft.table(to).columns()) {
-      Field field = draft.catalog().field(column);
-      column
-          .added()
-          .filter(_ -> column.place() >= placesBefore)
-          .ifPresent(
-              bytes ->
-                  values.put(
-                      column.place(),
-                      new Scalar.Constant(
-                          field.type(),
-                          field.modifier(),
-                          field
-                              .type()
-                              .load(new TupleReader(bytes.unsafeBytes()), field.modifier()))));
+      if (column.place() >= placesBefore && column.added().isPresent()) {
+        values.put(column.place(), TableRules.added(column, draft.catalog().field(column)));
+      }
     }
     draft.edit(to, table -> table.mapColumns(column -> column.addedAs(Optional.empty())));
     return values;

@@ -13,6 +13,7 @@ import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.IndexDeclaration;
@@ -135,15 +136,18 @@ record Constraints(Draft draft) {
                         .constraint(
                             draft.names().of(table), read.size() == 1 ? read : List.of(), "check"));
     draft.naming().requireFreeConstraint(table, name);
-    draft.isNotValid |= check.isNotValid();
+
     String text = ExpiryPolicy.storedForm(table, name, condition.stored());
-    draft.put(table.plus(new ConstraintDefinition.Check(stored(name), text)));
+    draft.put(table.plus(new ConstraintDefinition.Check(stored(name), text, !check.isNotValid())));
   }
 
   private void add(TableDefinition table, TableElement.Key key) {
     Naming.requireDistinctColumns(key.columns());
     List<Integer> places = Lookup.places(table, key.columns());
-    var _ = Lookup.places(table, key.options().included());
+    List<Integer> included = Lookup.places(table, key.options().included());
+    if (key.options().isDeferrable()) {
+      draft.warn("DEFERRABLE has no effect on a key: each row is checked when it is written");
+    }
     if (key.isPrimary() && table.primaryKey().isPresent()) {
       throw secondPrimaryKey();
     }
@@ -181,7 +185,7 @@ record Constraints(Draft draft) {
             true,
             true,
             Optional.empty(),
-            IndexDeclaration.NONE),
+            IndexDeclaration.NONE.including(included)),
         key.options().tablespace());
     attach(table.number(), new Unique(stored(name), places, number, key.isPrimary()));
   }
@@ -244,6 +248,7 @@ record Constraints(Draft draft) {
       draft.naming().requireFreeRelation(indexName);
     }
     draft.naming().requireFreeConstraint(table, name);
+    new Comments(draft).rename(table, Definition.Comment.INDEX, key.index(), name);
     var owned =
         new IndexDefinition(
             index.number(),
@@ -307,9 +312,10 @@ record Constraints(Draft draft) {
             referenced.name(),
             onDelete,
             onUpdate,
-            written.timing());
+            written.timing(),
+            !written.isNotValid());
     checkTypes(table, key);
-    draft.isNotValid |= written.isNotValid();
+
     draft.edit(table.number(), old -> old.plus(key));
   }
 

@@ -11,6 +11,7 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.MaterializedViews;
@@ -63,7 +64,9 @@ record Dependencies(BoundCatalog catalog) {
             .forEach(one -> found.add(new Part.Column(number, one.place())));
         SequenceEdits.ownedBy(stored(), List.of(column)).forEach(one -> found.add(whole(one)));
         table.indexes().stream()
-            .filter(index -> index.places().contains(place))
+            .filter(
+                index ->
+                    index.places().contains(place) || index.declared().included().contains(place))
             .forEach(index -> found.add(new Part.Index(number, index.number())));
         table.constraints().stream()
             .filter(one -> reads(one, column))
@@ -113,6 +116,7 @@ record Dependencies(BoundCatalog catalog) {
 
   /// Returns the objects in a schema.
   List<Long> members(String schema) {
+    stored().require(Extent.WHOLE);
     return stored().definitions().values().stream()
         .filter(
             one ->

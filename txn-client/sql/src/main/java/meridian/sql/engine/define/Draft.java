@@ -12,6 +12,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.Execution;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Names;
@@ -34,6 +35,9 @@ final class Draft {
           .map(SqlState::code)
           .toList();
 
+  /// The SQLSTATE of a notice that is a warning.
+  static final String WARNING = "01000";
+
   final BoundCatalog before;
   final Context context;
   final SchemaChange.Sizes sizes;
@@ -48,8 +52,6 @@ final class Draft {
 
   /// Whether the statement changes only how expressions are written, and not what they mean.
   boolean onlyRenames;
-
-  boolean isNotValid;
 
   /// The column that a new table names as that which places its rows.
   Optional<String> placingColumn = Optional.empty();
@@ -135,6 +137,18 @@ final class Draft {
     return copies.computeIfAbsent(table, _ -> new TreeMap<>());
   }
 
+  /// As PostgreSQL does, refuses to change a table whose rows have deferred checks.
+  void requireSettled(TableDefinition table, String command) {
+    if (context instanceof Execution running
+        && running.storage().deferred().isPendingFor(table.number())) {
+      throw SqlState.OBJECT_IN_USE
+          .error(
+              "cannot %s \"%s\" because it has pending trigger events",
+              command, names().of(table).name())
+          .with(SqlError.Part.HINT, "Run SET CONSTRAINTS ALL IMMEDIATE first.");
+    }
+  }
+
   /// Throws an error, or only reports it if the statement has IF EXISTS or IF NOT EXISTS.
   void failUnless(boolean isConditional, SqlError error) {
     if (!isConditional) {
@@ -144,6 +158,10 @@ final class Draft {
         new SqlError(
             DUPLICATES.contains(error.state()) ? error.state() : "00000",
             error.getMessage() + ", skipping"));
+  }
+
+  void warn(String message) {
+    notices.add(new SqlError(WARNING, message));
   }
 
   void notice(String message) {

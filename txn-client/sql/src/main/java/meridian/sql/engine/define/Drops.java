@@ -98,6 +98,10 @@ record Drops(Draft draft) {
   }
 
   private void remove(Set<Part> doomed) {
+    doomed.stream()
+        .filter(Part.Whole.class::isInstance)
+        .flatMap(part -> draft.stored().table(part.owner()).stream())
+        .forEach(table -> draft.requireSettled(table, "DROP TABLE"));
     draft.editAll(
         one ->
             switch (one) {
@@ -123,6 +127,7 @@ record Drops(Draft draft) {
               : left;
     }
     draft.set(left);
+    new Comments(draft).removeOrphans();
   }
 
   private static TableDefinition without(TableDefinition table, Set<Part> doomed) {

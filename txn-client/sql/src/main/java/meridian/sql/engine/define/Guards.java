@@ -35,7 +35,7 @@ final class Guards {
 
   /// Whether a constraint claims that all stored rows satisfy it.
   static boolean needsProof(ConstraintDefinition constraint) {
-    return !SchemaChangeGuards.isGuard(constraint.name());
+    return constraint.isValid() && !SchemaChangeGuards.isGuard(constraint.name());
   }
 
   /// Whether all rows of a table are known to satisfy a condition.

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -26,9 +27,9 @@ import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.TableElement;
 
 /// Creates indexes: those that users ask for, and those that foreign keys need.
@@ -46,6 +47,7 @@ record Indexes(Draft draft) {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "cannot create index on relation \"%s\"", entry.name().name());
     }
+    draft.requireSettled(table, "CREATE INDEX");
     TableDescription description = draft.description(table.number());
     List<RecordType> row = List.of(TableRules.row(description));
     Optional<Normalizer.Expression> predicate =
@@ -61,7 +63,7 @@ record Indexes(Draft draft) {
         keys.stream().map(Normalizer.Expression::value).toList(),
         predicate.map(Normalizer.Expression::value),
         hasEntries);
-    var _ = Lookup.places(table, statement.options().included());
+    List<Integer> included = Lookup.places(table, statement.options().included());
 
     QualifiedName name =
         draft
@@ -85,7 +87,13 @@ record Indexes(Draft draft) {
         (isPlain ? read : read.distinct())
             .mapToObj(position -> description.columns().get(position).stored().place())
             .toList();
-    List<String> classes = statement.keys().stream().map(Statement.Term::operatorClass).toList();
+    List<String> classes =
+        IntStream.range(0, keys.size())
+            .mapToObj(
+                i ->
+                    withoutDefaultClass(
+                        statement.keys().get(i).operatorClass(), keys.get(i).value().type()))
+            .toList();
     String method = statement.method().equals("btree") ? "" : statement.method();
     Optional<IndexExpressions> computed =
         isPlain
@@ -108,8 +116,14 @@ record Indexes(Draft draft) {
             false,
             true,
             computed,
-            new IndexDeclaration(hasEntries ? method : "", isPlain ? classes : List.of())),
+            new IndexDeclaration(
+                hasEntries ? method : "", isPlain ? classes : List.of(), included)),
         statement.options().tablespace());
+  }
+
+  private static String withoutDefaultClass(String clauses, Type<?> type) {
+    return clauses.replaceFirst(
+        "^" + Pattern.quote(ColumnTypes.operatorClass(type.base())) + "( |$)", "");
   }
 
   private String defaultName(QualifiedName table, SchemaStatement.CreateIndex statement) {

@@ -43,7 +43,7 @@ record Lookup(Draft draft) {
       case Definition.Unknown unknown ->
           throw SqlError.unsupported(
               "the format " + unknown.format() + " of " + unknown.name(), "upgrade this program");
-      case Definition.Tablespace _, Definition.Dropped _ ->
+      case Definition.Tablespace _, Definition.Comment _, Definition.Dropped _ ->
           throw new IllegalArgumentException("no kind: " + definition);
     };
   }

@@ -41,7 +41,7 @@ record Namespaces(Draft draft) {
             || draft.stored().definitions().values().stream()
                 .anyMatch(
                     one ->
-                        !(one instanceof Definition.Dropped)
+                        !(one instanceof Definition.Dropped || one instanceof Definition.Comment)
                             && draft
                                 .names()
                                 .of(one)

@@ -50,7 +50,8 @@ final class OnlineChange {
             temporary.add(stage.guard());
             guarded.add(stage.table() + stage.requirement().identity());
             // If its guard has been dropped, the next stage finds out why.
-            if (new Proofs(definer, stage.catalog().table(stage.table()).orElseThrow())
+            if (new Proofs(
+                    definer, stage.catalog(), stage.catalog().table(stage.table()).orElseThrow())
                 .prove(stage.requirement(), stage.guard())) {
               proven.add(stage.guard());
             }
@@ -117,12 +118,10 @@ final class OnlineChange {
   }
 
   private void fill(Part.Index part) {
-    TableDefinition table =
-        definer
-            .step(step -> step.catalog().stored().table(part.owner()))
-            .orElseThrow(OnlineChange::interference);
+    Catalog catalog = definer.step(step -> step.catalog().stored());
+    TableDefinition table = catalog.table(part.owner()).orElseThrow(OnlineChange::interference);
     IndexDefinition index = table.index(part.number()).orElseThrow(OnlineChange::interference);
-    if (!new Proofs(definer, table).fill(index, index.name())) {
+    if (!new Proofs(definer, catalog, table).fill(index, index.name())) {
       throw interference();
     }
     isCompleting = true;

@@ -9,6 +9,7 @@ import meridian.client.Transaction;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition.Tablespace;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.TableKeys;
@@ -53,7 +54,12 @@ record PlacementStatements(Definer definer) {
   }
 
   private Catalog reload() {
-    return definer.step(step -> step.catalog().stored());
+    return definer.step(PlacementStatements::whole);
+  }
+
+  private static Catalog whole(Definer.Step step) {
+    step.catalog().stored().require(Extent.WHOLE);
+    return step.catalog().stored();
   }
 
   private void move(List<String> name, TableMover.Target target) {
@@ -117,7 +123,7 @@ record PlacementStatements(Definer definer) {
   /// Adds the definition, or returns the one that an earlier statement has added.
   private Tablespace add(
       Definer.Step step, Control.CreateTablespace statement, Tablespace.Survival survival) {
-    Catalog stored = step.catalog().stored();
+    Catalog stored = whole(step);
     Optional<Tablespace> existing = new Tablespaces(stored).find(statement.name());
     var wanted =
         new Tablespace(

@@ -2,6 +2,7 @@ package meridian.sql.engine.define;
 
 import java.util.Optional;
 import java.util.function.Function;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.IndexDefinition;
@@ -21,7 +22,7 @@ import meridian.sql.syntax.SqlError;
 
 /// Establishes requirements for the rows that were stored before their guards. Each method returns
 /// false if another session has removed the guard.
-record Proofs(Definer definer, TableDefinition table) {
+record Proofs(Definer definer, Catalog catalog, TableDefinition table) {
   boolean prove(Requirement requirement, String guard) {
     return switch (requirement) {
       case Requirement.Values values ->
@@ -65,7 +66,7 @@ record Proofs(Definer definer, TableDefinition table) {
           && (index.kind() == IndexDefinition.Kind.PLAIN
               || pass.run(activity + ", verifying", Optional.empty(), enter));
     } catch (SqlError failed) {
-      throw RowErrors.ofStoredRow(failed, _ -> name);
+      throw RowErrors.ofStoredRow(failed, _ -> catalog.qualified(name).name());
     }
   }
 

@@ -132,6 +132,10 @@ record Renames(Draft draft) {
   private void renameIndex(TableDefinition table, IndexDefinition index, String to) {
     QualifiedName name = draft.naming().in(draft.names().of(table).schema(), to);
     draft.naming().requireFreeRelation(name);
+    draft
+        .names()
+        .indexName(table, index)
+        .ifPresent(from -> new Comments(draft).rename(table, Definition.Comment.INDEX, from, to));
     draft.put(table.replacing(index, index.named(name.stored())));
     Names.key(table, index)
         .ifPresent(key -> renameConstraint(draft.table(table.number()), key, to));
@@ -139,6 +143,7 @@ record Renames(Draft draft) {
 
   private void renameConstraint(TableDefinition table, ConstraintDefinition constraint, String to) {
     draft.naming().requireFreeConstraint(table, to);
+    new Comments(draft).rename(table, Definition.Comment.CONSTRAINT, Names.of(constraint), to);
     String stored = new Constraints(draft).stored(to);
     draft.put(table.mapConstraints(one -> one.equals(constraint) ? one.named(stored) : one));
     draft.set(
@@ -167,7 +172,13 @@ record Renames(Draft draft) {
   private void renameSchema(Definition.Schema schema, String to) {
     var _ = new Namespaces(draft).isFree(to, false);
     List<Long> members = new Dependencies(draft.catalog()).members(schema.name());
-    draft.put(new Definition.Schema(draft.nextNumber(), to));
+    long successor = draft.nextNumber();
+    draft.put(new Definition.Schema(successor, to));
+    draft.editAll(
+        one ->
+            one instanceof Definition.Comment comment && comment.owner() == schema.number()
+                ? comment.on(successor, "")
+                : one);
     for (long number : members) {
       Definition member = draft.stored().get(number);
       if (member instanceof Definition.Extension extension) {

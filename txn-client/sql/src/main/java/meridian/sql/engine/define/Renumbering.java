@@ -38,6 +38,7 @@ record Renumbering(long from, long to) {
           sequence.identified(number(sequence.number()), sequence.name());
       case Definition.Domain domain -> domain.mapTerms(term -> term.map(this::text));
       case Definition.Trigger trigger -> trigger.with(trigger.source().mapCondition(this::text));
+      case Definition.Comment comment -> comment.on(number(comment.owner()), comment.name());
       default -> definition;
     };
   }

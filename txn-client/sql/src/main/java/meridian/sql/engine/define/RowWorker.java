@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
@@ -23,16 +22,12 @@ import meridian.sql.engine.table.StoredRow;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Field;
-import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TriggerSource;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the catalog of a schema change, and does all its work in the same transaction.
 record RowWorker(Definer.Step step) {
-  private static final Set<String> VIOLATIONS =
-      Set.of(SqlState.CHECK_VIOLATION.code(), SqlState.FOREIGN_KEY_VIOLATION.code());
-
   /// Returns the number of rows that a query has inserted, if the change has one.
   OptionalLong apply(SchemaChange change) {
 
@@ -85,19 +80,14 @@ record RowWorker(Definer.Step step) {
     return filled;
   }
 
-  /// Meridian has no constraints that old rows may violate, as PostgreSQL has after NOT VALID or
-  /// after a label has been renamed.
+  /// PostgreSQL renames a label without looking at the rows, even if they then violate a check.
   private static SqlError explained(SqlError failed, SchemaChange change) {
     if (change.command().equals("ALTER TYPE") && failed.state().matches("2[23].*")) {
       return SqlError.unsupported(
           "a label with which stored rows fail (" + failed.getMessage() + ")",
           "correct them first");
     }
-    return change.isNotValid() && VIOLATIONS.contains(failed.state())
-        ? SqlError.unsupported(
-            "NOT VALID with rows that violate the constraint (" + failed.getMessage() + ")",
-            "correct them first")
-        : failed;
+    return failed;
   }
 
   /// Turns a [RowWork.Continue] into the restart that it needs, if any.

@@ -39,14 +39,12 @@ import meridian.sql.syntax.Statement;
 ///
 /// @param after the edited catalog, which [Catalog#nextVersion(Catalog)] makes storable
 /// @param work in the order in which it must be done
-/// @param isNotValid whether the statement asks that a constraint is not checked on the old rows
 /// @param inPlace present if the change can be made in stages
 public record SchemaChange(
     String command,
     Catalog after,
     List<RowWork> work,
     List<SqlError> notices,
-    boolean isNotValid,
     Optional<InPlace> inPlace) {
   /// The facts about stored rows that choose between two ways to the same result.
   public interface Sizes {
@@ -70,7 +68,6 @@ public record SchemaChange(
         complete,
         work.stream().filter(one -> one.scanned().isEmpty()).toList(),
         notices,
-        isNotValid,
         inPlace);
   }
 

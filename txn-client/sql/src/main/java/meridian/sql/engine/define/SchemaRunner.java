@@ -49,7 +49,11 @@ public final class SchemaRunner {
 
   private Begun begin() {
     try {
-      return definer.step(this::begin);
+      Optional<Begun> cleared =
+          statement instanceof SchemaStatement.Truncate
+              ? definer.withKnownDefinitions(this::clear)
+              : Optional.empty();
+      return cleared.orElseGet(() -> definer.step(this::begin));
     } catch (PermanentException refused) {
       if (definer.isInTransaction() || !mayRenumber) {
         throw refused;
@@ -75,9 +79,25 @@ public final class SchemaRunner {
         Limits.TXN_KEYS_MAX);
   }
 
-  private Begun begin(Definer.Step step) {
+  /// Runs TRUNCATE if it only deletes rows.
+  private Optional<Begun> clear(Definer.Step step) {
+    var _ = step.transaction();
     SchemaChange change = change(step);
-    change.notices().forEach(notice -> step.notice("NOTICE", notice));
+    return Optional.of(change)
+        .filter(_ -> change.after().equals(step.catalog().stored()))
+        .map(_ -> begin(step, change));
+  }
+
+  private Begun begin(Definer.Step step) {
+    return begin(step, change(step));
+  }
+
+  private Begun begin(Definer.Step step, SchemaChange change) {
+    change
+        .notices()
+        .forEach(
+            notice ->
+                step.notice(notice.state().equals(Draft.WARNING) ? "WARNING" : "NOTICE", notice));
     StatementResult result = StatementResult.of(change.command());
     if (!definer.isInTransaction()) {
       var online = new OnlineChange(definer, this::change);

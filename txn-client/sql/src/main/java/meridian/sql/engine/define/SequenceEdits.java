@@ -224,9 +224,9 @@ record SequenceEdits(Draft draft) {
             old.isOfColumn());
     check(changed, range, options);
     boolean restarts = options.has(Option.RESTART);
-    if (!restarts && (changed.first() != old.first() || (step > 0) != (old.step() > 0))) {
+    if (!restarts && (step > 0) != (old.step() > 0)) {
       throw SqlError.unsupported(
-          "changing the start or the direction of a sequence that goes on", "add RESTART");
+          "changing the direction of a sequence that goes on", "add RESTART");
     }
     draft.put(changed);
     options.owner().ifPresent(column -> own(changed, column));

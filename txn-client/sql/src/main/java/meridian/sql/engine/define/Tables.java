@@ -48,7 +48,7 @@ record Tables(Draft draft) {
     written.forEach(column -> columns.declare(table, column));
     written.forEach(column -> columns.bindValue(table, column));
     new Constraints(draft).addAll(table, constraints);
-    draft.isNotValid = false;
+    draft.edit(table, empty -> empty.mapConstraints(one -> one.valid(true)));
   }
 
   private long empty(
@@ -189,6 +189,7 @@ record Tables(Draft draft) {
     draft.onlyRenames = true;
     for (long number : tables) {
       TableDefinition table = draft.table(number);
+      draft.requireSettled(table, "TRUNCATE");
       if (statement.restartsIdentity()) {
         SequenceEdits.ownedBy(draft.stored(), table.columns())
             .forEach(new SequenceEdits(draft)::restart);

@@ -87,11 +87,7 @@ record TypeChanges(Draft draft) {
     }
     // What an unfinished change has established for the old values says nothing about the new ones.
     draft.edit(table.number(), now -> Guards.without(now, Guards.reading(now, column)).with(typed));
-    var _ =
-        TableRules.initial(
-            draft.catalog(),
-            draft.description(table.number()),
-            new TableDescription.Column(typed, to));
+    checkValue(table.number(), typed, to);
     checkUses(old, column, from.type().base(), to.type().base());
     if (ExpiryPolicy.of(table)
         .filter(policy -> policy.column().place() == column.place())
@@ -114,6 +110,23 @@ record TypeChanges(Draft draft) {
             work -> work.fits().isEmpty() && !(work.changesResults() && isRead(table, column)))
         .isEmpty()) {
       draft.copy(table.number()).put(column.place(), value);
+    }
+  }
+
+  /// Requires that the default or the generated value of a column can be assigned to its new type.
+  private void checkValue(long table, ColumnDefinition typed, Field to) {
+    try {
+      var _ =
+          TableRules.initial(
+              draft.catalog(), draft.description(table), new TableDescription.Column(typed, to));
+    } catch (SqlError failed) {
+      throw failed.state().equals(SqlState.DATATYPE_MISMATCH.code())
+          ? SqlState.DATATYPE_MISMATCH.error(
+              "%s for column \"%s\" cannot be cast automatically to type %s",
+              typed.filling() instanceof Filling.Generated ? "generation expression" : "default",
+              typed.name(),
+              to.type())
+          : failed;
     }
   }
 
@@ -182,6 +195,7 @@ record TypeChanges(Draft draft) {
         && !FunctionTable.isOfSystem(function)
         && types.stream().noneMatch(ObjectNameType.class::isInstance)
         && (function.kind() != Overload.Kind.FUNCTION
+            || call.is(Forms.VIA_SESSION_TEXT)
             || (types.size() > 1
                 && !function.name().equals("age")
                 && types.stream().anyMatch(type -> type.category() == Category.DATETIME)));
@@ -222,12 +236,7 @@ record TypeChanges(Draft draft) {
                         && StoredSql.isCurrent(sql)
                         && StoredTexts.reads(sql, column.name()))
             .anyMatch(
-                sql ->
-                    TableRules.bind(draft.before, old, sql, Optional.empty())
-                        .contains(
-                            part ->
-                                part instanceof Scalar.Call call
-                                    && call.function().kind() == Overload.Kind.IMPLICIT_CAST));
+                sql -> hasConversion(TableRules.bind(draft.before, old, sql, Optional.empty())));
     if (hasConversion) {
       throw SqlError.unsupported(
           "changing the type of "
@@ -235,6 +244,28 @@ record TypeChanges(Draft draft) {
               + " under a check or an index that converts values",
           "drop that first, and add it again");
     }
+  }
+
+  /// Comparing with an integer constant gives the same result whether or not that is converted.
+  private static boolean hasConversion(Scalar value) {
+    boolean isComparison =
+        value instanceof Scalar.Call call
+            && call.function().kind() == Overload.Kind.OPERATOR
+            && call.function().name().matches("[<>=]+");
+    return isConversion(value)
+        || value.operands().stream()
+            .filter(
+                operand ->
+                    !(isComparison
+                        && isConversion(operand)
+                        && operand.operands().getFirst() instanceof Scalar.Constant constant
+                        && constant.type() instanceof IntegerType))
+            .anyMatch(TypeChanges::hasConversion);
+  }
+
+  private static boolean isConversion(Scalar value) {
+    return value instanceof Scalar.Call call
+        && call.function().kind() == Overload.Kind.IMPLICIT_CAST;
   }
 
   /// Checks a table's expressions, indexes and foreign keys, once its columns have their new types.

@@ -93,7 +93,7 @@ public final class Dump {
         tables.add(new TablePrinter(catalog, table));
         create(tables.getLast());
       } else {
-        printer.create(definition).forEach(this::statement);
+        printer.statements(definition).forEach(this::statement);
       }
     }
     for (TablePrinter table : tables) {
@@ -110,6 +110,9 @@ public final class Dump {
     tables.forEach(this::refresh);
     tables.forEach(table -> table.addConstraints(table::followsRows).forEach(this::statement));
     tables.forEach(table -> table.createTriggers().forEach(this::statement));
+    var comments = new CommentPrinter(catalog);
+    comments.of(definitions).forEach(this::statement);
+    comments.ofDefaultSchema().forEach(this::statement);
     tables.forEach(table -> confirm(table.table()));
   }
 

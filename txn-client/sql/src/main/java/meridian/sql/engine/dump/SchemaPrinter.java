@@ -48,10 +48,11 @@ public record SchemaPrinter(BoundCatalog catalog) {
     } else {
       all.addAll(statements(definition));
     }
+    all.addAll(new CommentPrinter(catalog).of(List.of(definition)));
     return all;
   }
 
-  private List<String> statements(Definition definition) {
+  List<String> statements(Definition definition) {
     return switch (definition) {
       case ViewDefinition view ->
           withComment(
@@ -80,7 +81,8 @@ public record SchemaPrinter(BoundCatalog catalog) {
               remark(
                   "%s was created by a later release, with format %d"
                       .formatted(unknown.name(), unknown.format())));
-      case TableDefinition _, Definition.Trigger _, Definition.Dropped _ -> List.of();
+      case TableDefinition _, Definition.Trigger _, Definition.Comment _, Definition.Dropped _ ->
+          List.of();
     };
   }
 

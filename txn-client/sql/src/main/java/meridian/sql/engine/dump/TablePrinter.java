@@ -66,7 +66,8 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
       case ConstraintDefinition.Unique _ -> false;
       case ConstraintDefinition.ForeignKey _ -> true;
       case ConstraintDefinition.Check check ->
-          !StoredSql.isCurrent(check.expression())
+          !check.isValid()
+              || !StoredSql.isCurrent(check.expression())
               || ExpiryPolicy.of(table)
                   .map(ExpiryPolicy::constraint)
                   .equals(Optional.of(check.name()))

@@ -422,7 +422,7 @@ public final class RestoredTable {
                     source.qualified(parent.name()).sql(),
                     parent.columnList(key.parentPlaces(), Token::quoted),
                     key.onDelete().name().replace('_', ' '),
-                    key.onUpdate().name().replace('_', ' ') + key.timing().clause()));
+                    key.onUpdate().name().replace('_', ' ') + key.attributes()));
       }
     }
     return statements;

@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -236,6 +237,7 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
   }
 
   public Overload function(Definition.Routine function) {
+    stored().require(Extent.WHOLE); // Its body may use any table.
     return cached(functions, function, () -> provider.function(function, this));
   }
 

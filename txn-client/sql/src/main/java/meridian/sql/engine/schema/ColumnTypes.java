@@ -174,4 +174,15 @@ public final class ColumnTypes {
   public static Type<?> element(Type<?> type) {
     return type instanceof ArrayType array ? array.element() : type;
   }
+
+  /// Returns the name of a type's default operator class.
+  public static String operatorClass(Type<?> type) {
+    String family =
+        switch (type) {
+          case ArrayType _ -> "array";
+          case EnumType _ -> "enum";
+          default -> type.name().replace("varchar", "text").replace("cidr", "inet");
+        };
+    return family + "_ops";
+  }
 }

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import meridian.sql.engine.bind.Observer;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.SqlState;
@@ -26,8 +27,23 @@ final class Meanings implements Observer {
 
   private final IdentityHashMap<Scalar, Integer> unknown = new IdentityHashMap<>();
 
+  private int inlinedDepth;
+
+  @Override
+  public Scalar inlined(Supplier<Scalar> binding) {
+    inlinedDepth++;
+    try {
+      return binding.get();
+    } finally {
+      inlinedDepth--;
+    }
+  }
+
   @Override
   public void expression(Expr written, Scalar value) {
+    if (inlinedDepth > 0) {
+      return;
+    }
     switch (written) {
       case Expr.Parameter(_, int number) ->
           throw SqlState.UNDEFINED_PARAMETER.error("there is no parameter $%d", number);

@@ -15,6 +15,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
@@ -141,6 +142,7 @@ public final class Names {
   }
 
   public Optional<Entry> relation(QualifiedName name) {
+    requireLoaded(name);
     return Optional.ofNullable(relations.get(name));
   }
 
@@ -150,6 +152,9 @@ public final class Names {
 
   /// Returns an enum, a domain, or the table or view whose rows have a type.
   public Optional<Definition> type(QualifiedName name) {
+    if (!types.containsKey(name)) {
+      requireLoaded(name);
+    }
     return Optional.ofNullable(types.get(name));
   }
 
@@ -169,6 +174,12 @@ public final class Names {
         .flatMap(one -> functions(one).stream())
         .forEach(one -> byTypes.putIfAbsent(one.source().types(), one));
     return List.copyOf(byTypes.values());
+  }
+
+  private void requireLoaded(QualifiedName name) {
+    if (!stored.extent().isWhole() && hasSchema(name.schema())) {
+      stored.require(Extent.ofNames(List.of(name.stored())));
+    }
   }
 
   /// Returns a name without its database, which must be the session's.

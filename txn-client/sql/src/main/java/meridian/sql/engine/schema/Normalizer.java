@@ -204,8 +204,7 @@ public record Normalizer(BoundCatalog catalog, Context context) {
     } else if (SequenceFunctions.takesName(call.name())) {
       int literal = text.endOfName(first) + 2;
       if (!(call.arguments().getFirst() instanceof Expr.Literal) || !text.isSequenceName(literal)) {
-        throw SqlError.unsupported(
-            "a computed name of a sequence in a definition", "write a literal");
+        return; // As in PostgreSQL, a computed name is looked up at each call.
       }
       Definition.Sequence sequence = catalog.sequence(text.get(literal).value());
       text.replace(

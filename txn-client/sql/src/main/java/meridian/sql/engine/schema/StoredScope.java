@@ -81,7 +81,10 @@ record StoredScope(BoundCatalog catalog, Map<Long, List<StoredQuery.Column>> rel
     var sequences =
         new SequenceFunctions(
             text ->
-                (Definition.Sequence) find(Identifiers.parts(text, Profile.EXACT)).orElseThrow());
+                find(Identifiers.parts(text, Profile.EXACT)).orElse(null)
+                        instanceof Definition.Sequence sequence
+                    ? sequence
+                    : catalog.sequence(text));
     return Relation.concat(sequences.named(name), FormerFunctions.named(name));
   }
 }

@@ -17,6 +17,7 @@ import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.codec.TupleReader;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
@@ -138,6 +139,17 @@ public final class TableRules {
     };
   }
 
+  /// Returns the value of a column in the rows that predate it.
+  public static Scalar added(ColumnDefinition column, Field field) {
+    return new Scalar.Constant(
+        field.type(),
+        field.modifier(),
+        column
+            .added()
+            .map(bytes -> field.type().load(new TupleReader(bytes.unsafeBytes()), field.modifier()))
+            .orElse(null));
+  }
+
   /// Threads may race to bind the rules, which is harmless.
   private TableDescription.Rules rules() {
     TableDescription.Rules known = rules;
@@ -157,7 +169,14 @@ public final class TableRules {
             "ON UPDATE of the column " + column.field().name() + " of " + table.name(),
             "remove it with ALTER COLUMN ... DROP DEFAULT, and create a trigger");
       }
-      var values = column.stored().filling() instanceof Filling.Generated ? generated : defaults;
+      boolean isGenerated = column.stored().filling() instanceof Filling.Generated;
+      if (!isGenerated && SchemaChangeGuards.isGuard(column.stored().name())) {
+        // No statement sees this column yet, so new rows get the value of the old ones.
+        generated.put(
+            description.position(column.stored().place()), added(column.stored(), column.field()));
+        continue;
+      }
+      var values = isGenerated ? generated : defaults;
       initial(catalog, description, column)
           .ifPresent(value -> values.put(description.position(column.stored().place()), value));
     }

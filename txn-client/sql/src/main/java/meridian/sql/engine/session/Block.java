@@ -81,7 +81,7 @@ final class Block {
 
   /// Returns the key-value transaction. It reads a snapshot with every acknowledged commit, unless
   /// SET READS allows an older one. At READ COMMITTED, each statement confirms its own reads.
-  private OpenTransaction atStore() {
+  OpenTransaction atStore() {
     if (open == null) {
       Settings settings = environment.settings;
       settings.fixModes();

@@ -1,11 +1,15 @@
 package meridian.sql.engine.session;
 
 import java.util.Set;
+import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogIndex;
 import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.MissingDefinitions;
 import meridian.sql.engine.define.SessionCatalog;
 import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.types.SqlState;
@@ -17,7 +21,17 @@ import org.jspecify.annotations.Nullable;
 /// reveal a catalog that the store never had: one from a transaction that did not commit, or one
 /// read from replicas that lag differently. So a catalog that a transaction has read or changed
 /// belongs to that transaction until it commits.
+///
+/// Of a large catalog, the copy has only the part that the session has used. A statement that needs
+/// more throws [MissingDefinitions], and starts again once that has been [loaded][#extend].
 final class Catalogs {
+  /// A statement that starts again this often gets all definitions.
+  private static final int EXTENSIONS_MAX = 16;
+
+  /// A schema change takes time for each loaded definition. This many changes take about as long as
+  /// loading all definitions again, so they justify forgetting those that they do not need.
+  private static final int CHANGES_PER_NARROWING = 32;
+
   private record Bound(Catalog stored, String searchPath, Schemas schemas) {}
 
   private final Environment environment;
@@ -25,6 +39,13 @@ final class Catalogs {
   private final DatabaseId database;
   private @Nullable Catalog confirmed;
   private @Nullable Bound bound;
+
+  /// What a reload includes. It covers every catalog that the session has had since it last
+  /// narrowed.
+  private Extent wanted = Extent.COMMON;
+
+  /// The schema changes since the catalog was narrowed, or a statement needed all of it.
+  private int changes;
 
   Catalogs(Environment environment) {
     this.environment = environment;
@@ -48,7 +69,7 @@ final class Catalogs {
   /// Loads the schema changes of other sessions, and returns whether there were any.
   boolean refresh() {
     Catalog known = confirmed();
-    confirm(kv.<Catalog>reading(ReadOptions.STRICT, tx -> current(tx, known)));
+    adopt(kv.<Catalog>reading(ReadOptions.STRICT, tx -> current(tx, known)));
     return confirmed().version() != known.version();
   }
 
@@ -58,7 +79,79 @@ final class Catalogs {
   }
 
   Catalog read(ReadTransaction tx) {
-    Catalog catalog = database.catalog(tx);
+    return checked(tx, CatalogIndex.read(tx, database, wanted));
+  }
+
+  /// Returns all definitions that a transaction sees.
+  Catalog whole(ReadTransaction tx, Catalog known) {
+    want(Extent.WHOLE);
+    return known.extent().isWhole() ? current(tx, known) : read(tx);
+  }
+
+  /// @throws MissingDefinitions unless a context has all definitions
+  static Catalog requireWhole(Planning context) {
+    context.state.catalog.require(Extent.WHOLE);
+    return context.state.catalog;
+  }
+
+  /// Loads all committed definitions.
+  void refreshWhole() {
+    Catalog known = confirmed();
+    adopt(kv.<Catalog>reading(ReadOptions.STRICT, tx -> whole(tx, known)));
+  }
+
+  /// Gives a transaction the definitions that its statement has missed.
+  ///
+  /// @param tx gives the transaction at the store. It would conflict with every schema change if it
+  ///   read the definitions itself, so it does that only after a change of its own.
+  /// @param extensions how often the statement has missed some before
+  void extend(
+      TransactionState state,
+      Supplier<ReadTransaction> tx,
+      MissingDefinitions missing,
+      int extensions) {
+    want(extensions < EXTENSIONS_MAX ? missing.extent() : Extent.WHOLE);
+    if (state.hasDefined) {
+      state.catalog = checked(tx.get(), CatalogIndex.extend(tx.get(), state.catalog, wanted));
+      return;
+    }
+    Catalog known = confirmed();
+    state.catalog =
+        known.extent().covers(wanted)
+            ? known
+            : kv.<Catalog>reading(
+                ReadOptions.SESSION,
+                snapshot -> checked(snapshot, CatalogIndex.extend(snapshot, known, wanted)));
+    confirm(state.catalog);
+  }
+
+  private void want(Extent more) {
+    wanted = wanted.covers(more) ? wanted : wanted.plus(more);
+    changes = more.isWhole() ? 0 : changes;
+  }
+
+  /// Counts a schema change, and returns whether it is time to [#narrow] a catalog.
+  boolean countChange(Catalog known) {
+    return known.definitions().size() > CatalogIndex.SMALL_CATALOG
+        && ++changes >= CHANGES_PER_NARROWING;
+  }
+
+  /// Forgets the definitions that a transaction does not need for its commit, or for `currval`.
+  Catalog narrow(TransactionState state, ReadTransaction tx) {
+    if (state.deferred.isEmpty()) {
+      changes = 0;
+      wanted =
+          Extent.COMMON
+              .plus(Extent.ofNumbers(state.counters.keySet()))
+              .plus(Extent.ofNumbers(environment.drawn.keySet()));
+      confirm(kv.<Catalog>reading(ReadOptions.SESSION, this::read));
+      state.catalog = read(tx);
+    }
+    return state.catalog;
+  }
+
+  private Catalog checked(ReadTransaction tx, Catalog catalog) {
+    wanted = catalog.extent().covers(wanted) ? catalog.extent() : wanted.plus(catalog.extent());
     if (catalog.isDropped()) {
       throw SqlState.INVALID_CATALOG_NAME.error(
           "the database has been dropped: connect to another");
@@ -70,9 +163,23 @@ final class Catalogs {
     return catalog;
   }
 
-  /// Adopts the catalog of a transaction that has committed.
+  /// Takes over a catalog that the store has just had. A recovery can lower the version (rule N36).
+  void adopt(Catalog present) {
+    if (present.isOfOtherEpoch(confirmed())) {
+      confirmed = present;
+    }
+    confirm(present);
+  }
+
+  /// Takes over a catalog that was committed at some time, unless a later one is known.
+  @SuppressWarnings("ReferenceEquality") // It runs after each statement, and extents can be large.
   void confirm(Catalog catalog) {
-    if (catalog.version() > confirmed().version()) {
+    Catalog known = confirmed();
+    if (catalog.version() > known.version()
+        || (catalog.version() == known.version()
+            && catalog.extent() != known.extent()
+            && catalog.extent().covers(wanted)
+            && !catalog.extent().equals(known.extent()))) {
       confirmed = catalog;
     }
   }

@@ -163,7 +163,7 @@ final class Environment {
 
   /// Returns a context with the latest committed definitions.
   Planning current() {
-    catalogs.refresh();
+    catalogs.refreshWhole();
     return new Planning(this, new TransactionState(statementTime, catalogs.confirmed()));
   }
 
@@ -325,7 +325,8 @@ final class Environment {
   /// Takes over what a transaction has learned or changed, once it has committed.
   void committed(TransactionState transaction) {
     transaction.counters.keySet().forEach(sequences::discard);
-    catalogs.confirm(transaction.catalog);
+    transaction.drops.forEach(sequences::discard);
+    catalogs.adopt(transaction.catalog);
     if (transaction.hasDefined) {
       GrantTransfers.tryToFinish(kv, options.database());
       catalogs.forget(

@@ -5,6 +5,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -111,10 +113,8 @@ record Grants(Database kv, Planning context) {
             (database, id) ->
                 objects.putIfAbsent(
                     SqlKeyLayout.prefixesOf(id).getFirst(), "ALL OBJECTS IN DATABASE " + database));
-    for (Definition.Named one : catalog().all(Definition.Named.class)) {
-      if (!(one instanceof Definition.Sequence sequence && sequence.isOfColumn())) {
-        prefixes(one).stream().findFirst().ifPresent(prefix -> objects.put(prefix, one.name()));
-      }
+    for (Definition.Named one : grantable(catalog())) {
+      prefixes(one).stream().findFirst().ifPresent(prefix -> objects.put(prefix, one.name()));
     }
     Iterator<Access> held =
         send(name, objects.keySet().stream().map(AccessChange::none).toList()).iterator();
@@ -201,13 +201,24 @@ record Grants(Database kv, Planning context) {
         .filter(table -> schema.map(names.of(table).schema()::equals).orElse(true));
   }
 
+  /// Returns the relations, except the sequences that a privilege on their table covers.
+  static List<Definition.Named> grantable(Catalog catalog) {
+    Set<Long> ofColumns =
+        catalog.all(TableDefinition.class).stream()
+            .flatMap(table -> table.columnSequences().stream())
+            .collect(Collectors.toSet());
+    return catalog.all(Definition.Named.class).stream()
+        .filter(one -> !ofColumns.contains(one.number()))
+        .toList();
+  }
+
   /// Returns the key prefixes that a privilege on an object covers, the object's own prefix first.
   /// For a table, the list also includes its identity counters and its import progress records,
   /// because inserting or importing rows writes those keys.
   static List<Key> prefixes(Definition.Named named) {
     return switch (named) {
       case TableDefinition table ->
-          SqlKeyLayout.grantPrefixes(table.number(), table.identitySequences());
+          SqlKeyLayout.grantPrefixes(table.number(), table.columnSequences());
       case Definition.Sequence sequence -> List.of(SqlKeyLayout.counter(sequence.number()));
       case ViewDefinition _ -> List.of();
       case Definition.Unknown _ -> List.of();

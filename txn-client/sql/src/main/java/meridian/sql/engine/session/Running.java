@@ -9,6 +9,7 @@ import meridian.client.Transaction;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.engine.Definer;
@@ -103,6 +104,7 @@ final class Running extends Planning implements Definer.Step {
   }
 
   StatementResult runBlock(String body) {
+    state.catalog.require(Extent.WHOLE);
     storage.useCatalog(state.catalog.database());
     Routine.run(body, this);
     return StatementResult.of("DO");
@@ -163,6 +165,9 @@ final class Running extends Planning implements Definer.Step {
     changed.all(Definition.Dropped.class).stream()
         .filter(one -> !one.equals(before.definitions().get(one.number())))
         .forEach(one -> state.drops.add(one.number()));
+    before.all(Definition.Sequence.class).stream()
+        .filter(one -> !changed.definitions().containsKey(one.number()))
+        .forEach(one -> state.drops.add(one.number()));
     storage.forgetStamps();
     // After a rollback, another sequence can get the same number, and so the same counter.
     changed.all(Definition.Sequence.class).stream()
@@ -205,6 +210,11 @@ final class Running extends Planning implements Definer.Step {
 
     @Override
     public boolean isInTransaction() {
+      return true;
+    }
+
+    @Override
+    public boolean isNested() {
       return true;
     }
 

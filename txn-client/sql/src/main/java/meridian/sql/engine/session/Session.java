@@ -384,7 +384,7 @@ public final class Session implements AutoCloseable {
     return guarded(
         () -> {
           transactions.block().ifPresentOrElse(Block::readCatalog, environment.catalogs::refresh);
-          return transactions.planning().state.catalog;
+          return transactions.bind(Catalogs::requireWhole);
         });
   }
 

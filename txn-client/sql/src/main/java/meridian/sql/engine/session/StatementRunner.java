@@ -6,6 +6,7 @@ import meridian.client.PermanentException;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.model.ErrorReason;
+import meridian.sql.catalog.MissingDefinitions;
 import meridian.sql.engine.table.Isolation;
 import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.table.RowLocks;
@@ -13,8 +14,8 @@ import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
-/// Runs one statement in one transaction. It starts again only if a definition has changed, or a
-/// row that the statement locks.
+/// Runs one statement in one transaction. It starts again only if a definition is missing or has
+/// changed, or a row that the statement locks.
 ///
 /// @param writer the same transaction as `tx`, unless the statement may not write
 /// @param isolation empty if the statement locks no rows, and all its reads are validated
@@ -41,6 +42,7 @@ record StatementRunner(
         locks.isPresent() || portal.cost.limitsScans() ? RowLocks.abandonment(tx, locks) : () -> {};
     try {
       boolean hasReloaded = false;
+      int extensions = 0;
       while (true) {
         portal.release();
         Storage storage =
@@ -67,6 +69,10 @@ record StatementRunner(
           }
           prepareRerun(rerun, locks, hasReloaded);
           hasReloaded |= rerun.reason() == Rerun.Cause.DEFINITION_CHANGED;
+        } catch (MissingDefinitions missing) {
+          undo.run();
+          dropNotices.run();
+          environment.catalogs.extend(state, () -> tx, missing, extensions++);
         } catch (RuntimeException failed) {
           undo.run();
           if (failed instanceof PermanentException limit && limit.isTransactionTooLarge()) {

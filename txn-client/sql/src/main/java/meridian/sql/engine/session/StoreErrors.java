@@ -68,9 +68,8 @@ public final class StoreErrors {
     Key key = SqlKeyLayout.unplaced(denied);
     boolean reads = verb.equals("read");
     String remedy = ": an administrator can GRANT " + (reads ? "SELECT" : "ALL") + " ON ";
-    for (Definition.Named one : catalog.all(Definition.Named.class)) {
-      boolean isOfColumn = one instanceof Definition.Sequence sequence && sequence.isOfColumn();
-      if (!isOfColumn && Grants.prefixes(one).stream().anyMatch(key::startsWith)) {
+    for (Definition.Named one : Grants.grantable(catalog)) {
+      if (Grants.prefixes(one).stream().anyMatch(key::startsWith)) {
         return "user " + user + " may not " + verb + " " + one.name() + remedy + one.name();
       }
     }

@@ -24,7 +24,9 @@ record TableChecks(Environment environment, Portal portal) {
     Database kv = environment.store();
     var keys = SqlKeyLayout.keysOf(environment.options.database());
     try (Snapshot then = kv.snapshotAt(kv.afterAllCommits(keys))) {
-      Catalog catalog = kv.<Catalog>reading(then.reads(), environment.catalogs::read);
+      Catalog catalog =
+          kv.<Catalog>reading(
+              then.reads(), tx -> environment.catalogs.whole(tx, environment.catalogs.confirmed()));
       environment.catalogs.confirm(catalog);
       // The function of a CHECK constraint may read other tables.
       var running =

@@ -25,7 +25,7 @@ final class TransactionState {
 
   boolean hasDefined;
 
-  /// The numbers of the records that its schema changes have made for the keys to delete.
+  /// The numbers of the sequences that it has dropped, and of its records of keys to delete.
   final Set<Long> drops = new HashSet<>();
 
   /// Whether it has had an effect that no rollback undoes, and that must not happen twice.

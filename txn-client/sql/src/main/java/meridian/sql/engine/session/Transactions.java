@@ -10,6 +10,7 @@ import meridian.client.Snapshot;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.MissingDefinitions;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
@@ -191,13 +192,28 @@ final class Transactions {
   /// Binds something, and tries again if it has failed under definitions that were not current.
   <T> T bind(Function<Planning, T> binding) {
     try {
-      return binding.apply(planning());
+      return bindLoading(binding);
     } catch (SqlError invalid) {
       if (StoreErrors.mayDependOnCatalog(invalid)
           && block.map(Block::refreshCatalog).orElseGet(environment.catalogs::refresh)) {
-        return binding.apply(planning());
+        return bindLoading(binding);
+      }
+      if (invalid.state().equals(SqlState.UNDEFINED_TABLE.code())) {
+        var _ = bindLoading(Catalogs::requireWhole); // The hint may suggest any table.
       }
       throw invalid;
+    }
+  }
+
+  private <T> T bindLoading(Function<Planning, T> binding) {
+    Planning context = planning();
+    for (int extensions = 0; ; extensions++) {
+      try {
+        return binding.apply(context);
+      } catch (MissingDefinitions missing) {
+        environment.catalogs.extend(
+            context.state, () -> block.orElseThrow().atStore(), missing, extensions);
+      }
     }
   }
 
@@ -319,7 +335,8 @@ final class Transactions {
     return new StatementResult(result.command(), result.fields(), rows.reader(), result.count());
   }
 
-  /// Starts a query on a snapshot, with the definitions of that time.
+  /// Starts a query on a snapshot, with all definitions of that time: it cannot start again to load
+  /// more.
   private void stream(Timestamp at, Function<Running, StatementResult> work, Portal portal) {
     portal.release();
     Snapshot snapshot = environment.kv.snapshotAt(at);
@@ -327,7 +344,7 @@ final class Transactions {
     TransactionState present = planning().state;
     Catalog catalog =
         environment.kv.<Catalog>reading(
-            snapshot.reads(), tx -> environment.catalogs.current(tx, present.catalog));
+            snapshot.reads(), tx -> environment.catalogs.whole(tx, present.catalog));
     environment.catalogs.confirm(catalog);
     Storage storage = Storage.of(environment.kv, snapshot, environment.home(catalog), portal.cost);
     var running =

@@ -11,10 +11,10 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
-import meridian.sql.engine.define.SchemaRunner;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Field;
@@ -35,6 +35,11 @@ final class Utilities {
 
     /// Whether all parts belong to a transaction that is already open.
     boolean isInTransaction();
+
+    /// Whether a routine runs the statement.
+    default boolean isNested() {
+      return false;
+    }
 
     Portal portal();
 
@@ -75,7 +80,7 @@ final class Utilities {
     Environment environment = host.environment();
     return switch (statement) {
       case SchemaStatement _, Statement.Expiry _, Control.OnPlacement _, Control.Reindex _ ->
-          SchemaRunner.run(statement, new Definitions(environment, host));
+          new Definitions(environment, host).run(statement);
       case Control.SetConstraints modes -> {
         host.warnOutsideTransaction("SET CONSTRAINTS");
         yield host.run(running -> setConstraints(modes, running));
@@ -131,6 +136,7 @@ final class Utilities {
   private static StatementResult setConstraints(Control.SetConstraints written, Running running) {
     List<String> names = written.names().stream().map(List::getLast).toList();
     for (String name : names) {
+      running.state.catalog.require(Extent.WHOLE);
       List<ConstraintDefinition> found =
           running.state.catalog.all(TableDefinition.class).stream()
               .flatMap(table -> table.constraints().stream())
@@ -151,6 +157,7 @@ final class Utilities {
   private static List<TableDefinition> tables(List<List<String>> names, Running running) {
     running.storage().useCatalog(running.state.catalog.database());
     if (names.isEmpty()) {
+      running.state.catalog.require(Extent.WHOLE);
       return running.state.catalog.all(TableDefinition.class);
     }
     var tables = new ArrayList<TableDefinition>();

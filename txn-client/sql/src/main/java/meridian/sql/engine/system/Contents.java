@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SystemObjects.Text;
@@ -164,6 +165,14 @@ final class Contents {
         .set("deptype", kind)
         .set("refclassid", SystemRelation.named(table).oid())
         .set("refobjid", referenced);
+  }
+
+  void removeComment(int oid) {
+    tables.put(
+        "pg_description",
+        of("pg_description").stream()
+            .filter(row -> row.number("objoid") != oid)
+            .collect(Collectors.toCollection(ArrayList::new)));
   }
 
   void comment(Row object, int column, String text) {

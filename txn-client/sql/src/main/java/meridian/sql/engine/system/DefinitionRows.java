@@ -31,6 +31,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     all(Definition.Domain.class).forEach(this::domain);
     new RelationRows(this).addAll();
     new RoutineRows(this).addAll();
+    all(Definition.Comment.class).forEach(new CommentRows(this)::add);
   }
 
   <T extends Definition> List<T> all(Class<T> kind) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Oids;
@@ -14,6 +15,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.types.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// The contents of the system tables for one catalog, and the answers that follow from them.
@@ -34,6 +36,7 @@ final class Descriptions implements SystemObjects {
   Contents contents() {
     synchronized (catalog) {
       if (contents == null) {
+        catalog.stored().require(Extent.WHOLE);
         Contents rows = BuiltInRows.copy();
         new DefinitionRows(rows, catalog).addAll();
         contents = rows;

@@ -1,12 +1,11 @@
 package meridian.sql.engine.system;
 
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
-import static meridian.sql.engine.types.TextType.VARCHAR;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.Action;
@@ -22,12 +21,11 @@ import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.GroupedViews;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.StoredTexts;
-import meridian.sql.engine.types.ArrayType;
-import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
@@ -71,6 +69,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
           rows()
               .constraint(--oid, relation.number("relnamespace"), Names.of(constraint))
               .set("conrelid", relation.oid())
+              .set("convalidated", constraint.isValid())
               .set("condeferrable", constraint.timing().isDeferrable())
               .set("condeferred", constraint.timing() == ConstraintTiming.DEFERRED);
       rows().dependency(row, "a", "pg_class", relation.oid());
@@ -149,20 +148,28 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
             .map(all -> all.keys().stream().map(term -> key(term, own)).toList())
             .orElseGet(() -> index.places().stream().map(table::columnAt).map(this::key).toList());
     List<Row> attributes = keys.stream().map(key -> rows().attribute(own, key.field())).toList();
+    List<Key> included = shown.included().stream().map(table::columnAt).map(this::key).toList();
+    included.forEach(key -> rows().attribute(own, key.field()));
     boolean isUnique = index.kind() != IndexDefinition.Kind.PLAIN;
     Row row =
         rows()
             .add("pg_index")
             .set("indexrelid", own.oid())
             .set("indrelid", relation.oid())
-            .set("indnatts", keys.size())
+            .set("indnatts", keys.size() + included.size())
             .set("indnkeyatts", keys.size())
             .set("indisunique", isUnique)
             .set("indisprimary", index.kind() == IndexDefinition.Kind.PRIMARY)
             .set("indnullsnotdistinct", index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL)
             .set("indisvalid", index.isFilled() && !SchemaChangeGuards.isGuard(name))
-            .set("indkey", keys.stream().map(Key::column).toList())
-            .set("indoption", Collections.nCopies(keys.size(), 0))
+            .set(
+                "indkey", Stream.concat(keys.stream(), included.stream()).map(Key::column).toList())
+            .set(
+                "indoption",
+                IntStream.range(0, keys.size())
+                    .mapToObj(
+                        i -> (shown.isDescending(i) ? 1 : 0) + (shown.hasNullsFirst(i) ? 2 : 0))
+                    .toList())
             .set(
                 "indcollation", attributes.stream().map(one -> one.number("attcollation")).toList())
             .set(
@@ -190,14 +197,11 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
   }
 
   private int operatorClass(Type<?> type, String declared) {
-    String family =
-        switch (type) {
-          case ArrayType _ -> "array";
-          case EnumType _ -> "enum";
-          default -> type.equals(VARCHAR) ? "text" : type.name().replace("cidr", "inet");
-        };
     return rows()
-        .with("pg_opclass", "opcname", declared.isEmpty() ? family + "_ops" : declared)
+        .with(
+            "pg_opclass",
+            "opcname",
+            declared.isEmpty() ? ColumnTypes.operatorClass(type) : declared)
         .stream()
         .map(Row::oid)
         .findFirst()

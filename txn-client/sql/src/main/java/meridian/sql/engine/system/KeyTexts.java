@@ -31,7 +31,7 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
             isPretty ? catalog.printer().name(table) : new ObjectTexts(catalog).qualified(table),
             method(index),
             index.shown().keyList(keys(index)),
-            nulls(index),
+            included(index) + nulls(index),
             options,
             index
                 .computed()
@@ -72,14 +72,16 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
   /// Returns a constraint without its name.
   public String constraint(ConstraintDefinition constraint, boolean isPretty) {
     return switch (constraint) {
-      case Check check -> new ObjectTexts(catalog).check(check.expression(), isPretty);
+      case Check check ->
+          new ObjectTexts(catalog).check(check.expression(), isPretty) + check.attributes();
       case Unique key ->
           (key.isPrimary()
                   ? "PRIMARY KEY"
                   : "UNIQUE" + nulls(table.index(key.index()).orElseThrow()))
               + " ("
               + columnList(table, key.places())
-              + ")";
+              + ")"
+              + included(table.index(key.index()).orElseThrow());
       case ForeignKey key -> foreignKey(key);
     };
   }
@@ -93,11 +95,16 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
             columnList(parent, key.parentPlaces()),
             clause("UPDATE", key.onUpdate()),
             clause("DELETE", key.onDelete()),
-            key.timing().clause());
+            key.attributes());
   }
 
   private static String clause(String event, Action action) {
     return action == Action.NO_ACTION ? "" : " ON " + event + " " + action.name().replace('_', ' ');
+  }
+
+  private String included(IndexDefinition index) {
+    List<Integer> places = index.declared().included();
+    return places.isEmpty() ? "" : " INCLUDE (" + columnList(table, places) + ")";
   }
 
   private static String nulls(IndexDefinition index) {

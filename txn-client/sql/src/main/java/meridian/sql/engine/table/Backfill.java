@@ -55,7 +55,7 @@ public final class Backfill {
 
   /// Writes rows again, with their generated columns computed.
   public void regenerate(List<StoredRow> rows) {
-    rows.forEach(row -> writer().update(row, writer().complete(row.values())));
+    rows.forEach(row -> writer().update(row, writer().completeStored(row.values())));
   }
 
   /// Adds rows, as when a table is copied. It computes their generated columns and checks them,
@@ -66,7 +66,7 @@ public final class Backfill {
             rows.stream().map(row -> new RowWriter.Proposal(Optional.empty(), row)).toList(),
             RowWriter.Expectation.FREE_KEYS,
             List.of());
-    rows.forEach(row -> writer().insert(writer().complete(row)));
+    rows.forEach(row -> writer().insert(writer().completeStored(row)));
   }
 
   public void delete(StoredRow row) {
@@ -75,7 +75,7 @@ public final class Backfill {
 
   /// Checks a row against the NOT NULL and CHECK constraints.
   public void check(StoredRow row) {
-    var _ = writer().complete(row.values());
+    var _ = writer().completeStored(row.values());
   }
 
   public void checkForeignKey(ConstraintDefinition.ForeignKey definition, List<StoredRow> rows) {

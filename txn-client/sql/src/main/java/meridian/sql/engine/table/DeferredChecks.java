@@ -70,6 +70,11 @@ public final class DeferredChecks {
     pending = later;
   }
 
+  /// Whether changes of a table have checks that wait for the commit.
+  public boolean isPendingFor(long table) {
+    return pending.stream().anyMatch(doubt -> doubt.changedTable() == table && !isSuspended(doubt));
+  }
+
   /// Refuses a schema change that would let a pending check escape.
   public void requireIntact(Schemas changed) {
     var _ = under(changed);

@@ -30,8 +30,8 @@ public final class ForeignKey {
     this.definition = definition;
     this.child = child;
     this.parent = catalog.table(definition.parent());
-    this.children = new KeySearch(child, childPositions());
     this.parents = new KeySearch(parent, parent.description().positions(definition.parentPlaces()));
+    this.children = new KeySearch(child, childPositions(), parents.fields());
   }
 
   /// Returns the foreign keys that a table declares.
@@ -211,6 +211,7 @@ public final class ForeignKey {
   private static List<List<Object>> converted(
       List<List<Object>> keys, KeySearch from, KeySearch to, Context context) {
     return keys.stream()
+        .filter(to::canReference)
         .flatMap(key -> KeyValues.equal(key, from.fields(), to.fields(), context).stream())
         .toList();
   }

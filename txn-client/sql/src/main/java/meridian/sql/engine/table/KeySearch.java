@@ -21,10 +21,26 @@ final class KeySearch {
   /// For each searched column of the index, its index in a key.
   private final List<Integer> order;
 
+  /// For the children of a foreign key, the referenced columns, whose types decide what is equal.
+  private final List<Field> referenced;
+
+  /// The columns whose trailing blanks do not count, although they do in its indexes.
+  private final List<Integer> trimmed;
+
   KeySearch(KeyValueTable table, List<Integer> positions) {
+    this(table, positions, table.fields(positions));
+  }
+
+  KeySearch(KeyValueTable table, List<Integer> positions, List<Field> referenced) {
+    this.referenced = referenced;
     this.table = table;
     this.positions = positions;
     this.fields = table.fields(positions);
+    this.trimmed =
+        IntStream.range(0, positions.size())
+            .filter(i -> isPadded(referenced.get(i)) && !isPadded(fields.get(i)))
+            .mapToObj(positions::get)
+            .toList();
     Table.Index best =
         table.indexes().stream()
             .max(
@@ -34,7 +50,7 @@ final class KeySearch {
             .orElseThrow();
     // No plan knows the index on the hidden column of an unfinished schema change.
     Optional<StoredIndex> hidden =
-        leading(best).size() == positions.size()
+        leading(best).size() == positions.size() || !trimmed.isEmpty()
             ? Optional.empty()
             : table.secondary.stream()
                 .filter(
@@ -49,7 +65,23 @@ final class KeySearch {
   }
 
   private List<Integer> leading(Table.Index index) {
-    return index.columns().stream().takeWhile(positions::contains).toList();
+    return index.columns().stream()
+        .takeWhile(column -> positions.contains(column) && !trimmed.contains(column))
+        .toList();
+  }
+
+  private static boolean isPadded(Field field) {
+    return field.type().base().name().equals("bpchar");
+  }
+
+  /// Whether a row can reference a key. A padded column loses its blanks when compared with a text.
+  boolean canReference(List<Object> key) {
+    return IntStream.range(0, key.size())
+        .noneMatch(
+            i ->
+                isPadded(fields.get(i))
+                    && !isPadded(referenced.get(i))
+                    && key.get(i).toString().endsWith(" "));
   }
 
   List<Field> fields() {
@@ -71,7 +103,13 @@ final class KeySearch {
 
   boolean areEqual(List<Object> left, List<Object> right) {
     return IntStream.range(0, left.size())
-        .allMatch(i -> fields.get(i).type().erased().equal(left.get(i), right.get(i)));
+        .allMatch(
+            i ->
+                (trimmed.contains(positions.get(i)) ? referenced : fields)
+                    .get(i)
+                    .type()
+                    .erased()
+                    .equal(left.get(i), right.get(i)));
   }
 
   /// Returns the rows that have any of some keys. With one key, they are exactly those.

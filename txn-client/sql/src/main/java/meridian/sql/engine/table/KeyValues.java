@@ -3,6 +3,7 @@ package meridian.sql.engine.table;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +48,12 @@ public final class KeyValues {
     Type<Object> target = to.type().base().erased();
     int modifier =
         to.type() instanceof DomainType<?> domain ? domain.baseModifier() : to.modifier();
+    Object source =
+        value instanceof BigDecimal number && target instanceof IntegerType
+            ? number.setScale(0, RoundingMode.HALF_UP)
+            : value;
     Object result =
-        value == null ? null : convert(value, from.type().base().erased(), target, context);
+        source == null ? null : convert(source, from.type().base().erased(), target, context);
     if (result != null && modifier != NO_MODIFIER) {
       result = target.fit(result, modifier, false);
     }

@@ -7,9 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.IndexDefinition;
@@ -38,6 +40,7 @@ public final class RowRules {
 
   private final TableDescription table;
   private final TableDescription.Rules rules;
+  private final Set<String> notValid;
   private final Slots slots = new Slots();
   private final Map<Integer, Evaluator> defaults = new TreeMap<>();
   private final Map<Integer, Evaluator> generated = new TreeMap<>();
@@ -56,6 +59,11 @@ public final class RowRules {
     }
     this.table = table;
     this.rules = table.rules().get();
+    this.notValid =
+        table.definition().constraints().stream()
+            .filter(one -> !one.isValid())
+            .map(one -> TableDescription.shownName(one.name()))
+            .collect(Collectors.toSet());
     ScalarCompiler row =
         compiler(IntStream.range(0, table.columns().size()).mapToObj(table::reference).toList());
     rules.defaults().forEach((position, value) -> defaults.put(position, row.compile(value)));
@@ -141,6 +149,15 @@ public final class RowRules {
 
   /// Checks NOT NULL and CHECK constraints, in PostgreSQL's order.
   void check(@Nullable Object[] row, Frame frame) {
+    check(row, frame, Set.of());
+  }
+
+  /// Checks a row that was stored before a schema change, and so need not pass what is NOT VALID.
+  void checkStored(@Nullable Object[] row, Frame frame) {
+    check(row, frame, notValid);
+  }
+
+  private void check(@Nullable Object[] row, Frame frame, Set<String> skipped) {
     for (int i = 0; i < row.length; i++) {
       if (row[i] == null && !table.columns().get(i).stored().isNullable()) {
         throw new Violations(table, frame.context()).missingValue(i, row);
@@ -148,7 +165,9 @@ public final class RowRules {
     }
     checks.forEach(
         (name, condition) -> {
-          if (condition.evaluate(row, frame) instanceof Boolean holds && !holds) {
+          if (!skipped.contains(name)
+              && condition.evaluate(row, frame) instanceof Boolean holds
+              && !holds) {
             throw new Violations(table, frame.context()).failedCheck(name, row);
           }
         });

@@ -74,6 +74,14 @@ public final class RowWriter {
     return row;
   }
 
+  /// Like [#complete], for a row that was stored before a schema change.
+  @Nullable Object[] completeStored(@Nullable Object[] values) {
+    @Nullable Object[] row = values.clone();
+    rules.generate(row, frame);
+    rules.checkStored(row, frame);
+    return row;
+  }
+
   public Storage.Changer changerOf(StoredRow row) {
     return storage.changerOf(table.rowKey(row.suffix()));
   }
