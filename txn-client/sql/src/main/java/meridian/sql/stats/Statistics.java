@@ -1,5 +1,6 @@
 package meridian.sql.stats;
 
+import java.util.concurrent.Executor;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class Statistics {
     final Map<Long, Cached> tables = new ConcurrentHashMap<>();
     final Set<Long> refreshing = ConcurrentHashMap.newKeySet();
     final Semaphore scans = new Semaphore(1);
+    volatile Executor background = task -> Thread.ofPlatform().daemon().name("meridian-analyze").start(task);
 
     /// Grows when earlier plans may be poor.
     final AtomicLong version = new AtomicLong();
@@ -60,6 +62,11 @@ public final class Statistics {
     this.kv = connection.withReservedKeys();
     this.cache = CACHES.computeIfAbsent(connection, any -> new Cache());
     this.versionSeen = cache.version.get();
+  }
+
+  /// Replaces the threads that analyze a connection's tables, which a simulation cannot have.
+  public static void analyzeWith(Database connection, Executor background) {
+    CACHES.computeIfAbsent(connection, _ -> new Cache()).background = background;
   }
 
   /// Returns whether plans from before the last call should be made again.
@@ -149,11 +156,7 @@ public final class Statistics {
   private void refresh(TableKeys keys) {
     long table = keys.table();
     if (cache.refreshing.add(table)) {
-      Thread.ofPlatform()
-          .daemon()
-          .name("meridian-analyze")
-          .start(
-              () -> {
+      cache.background.execute(() -> {
                 cache.scans.acquireUninterruptibly();
                 try {
                   analyze(kv.newSession(), keys, BACKGROUND_ROWS_MAX, BACKGROUND_BYTES_MAX);

@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.syntax.Control;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +66,13 @@ final class Commands {
   }
 
   StatementResult execute(Prepared statement, Arguments parameters, Portal portal) {
-    return environment.awaitingLocks(() -> dispatch(statement, parameters, portal));
+    try {
+      return environment.awaitingLocks(() -> dispatch(statement, parameters, portal));
+    } catch (RuntimeException failed) {
+      // If the statement has committed some steps, its own error says so.
+      portal.hasCommitted = false;
+      throw failed;
+    }
   }
 
   private StatementResult dispatch(Prepared statement, Arguments parameters, Portal portal) {
@@ -90,7 +97,7 @@ final class Commands {
               () -> transactions.requireBlock("ROLLBACK TO SAVEPOINT").rollbackTo(name));
       case Request.Release(String name) ->
           done("RELEASE", () -> transactions.requireBlock("RELEASE SAVEPOINT").release(name));
-      case Request.Action action -> action.run(new Steps(transactions, environment, portal));
+      case Request.Action action -> action.run(new Steps(transactions, environment, portal, false));
       case Request.Prepare prepare -> done("PREPARE", () -> prepare(prepare, statement));
       case Request.Execute execute -> executeNamed(execute, portal);
       case Request.Deallocate(var name) ->
@@ -141,7 +148,9 @@ final class Commands {
   }
 
   private StatementResult run(Statement utility, Portal portal) {
-    var host = new Steps(transactions, environment, portal);
+    // At READ COMMITTED, the gaps that conceal a check would otherwise answer later reads, and any
+    // change in them would fail the commit.
+    var host = new Steps(transactions, environment, portal, utility instanceof Control.SetConstraints);
     StatementResult result =
         new LargeChanges(environment, transactions, portal)
             .utility(utility, () -> Utilities.run(utility, host));
@@ -228,7 +237,9 @@ final class Commands {
   }
 
   /// Runs each part of a utility statement in the open transaction, or else in one of its own.
-  private record Steps(Transactions transactions, Environment environment, Portal portal)
+  ///
+  /// @param locksRows whether the parts are isolated like changes of rows
+  private record Steps(Transactions transactions, Environment environment, Portal portal, boolean locksRows)
       implements Utilities.Host {
     @Override
     public boolean isInTransaction() {
@@ -237,7 +248,7 @@ final class Commands {
 
     @Override
     public <T> T run(Function<Running, T> work) {
-      return transactions.write(portal, false, false, work);
+      return transactions.write(portal, locksRows, false, work);
     }
   }
 }
