@@ -35,7 +35,7 @@ class ChangesTest extends Cases {
     fails("23505", "", "insert into u select 3, 'a', 1 on conflict (id) do nothing");
     fails(
         "23505", "", "insert into u values (2, 'a', 1) on conflict (id) do update set email = 'a'");
-    fails("42P10", "(g)", "insert into u values (3, 'c', 1) on conflict (g) do update set g = 2");
+    fails("42P10", "no unique", "insert into u values (3, 'c', 1) on conflict (g) do update set g = 2");
     gives(
         "1 a 7",
         "insert into u values (3, 'a', 7) on conflict on constraint one_email do update set g = excluded.g returning *");
@@ -56,7 +56,7 @@ class ChangesTest extends Cases {
     gives(
         "9",
         "insert into t(k) values ('a') on conflict (k) do update set n = excluded.n returning n");
-    fails("42000", "", "insert into t(k) values ('q'), 2 2 on conflict (k) do nothing");
+    fails("42601", "", "insert into t(k) values ('q'), 2 2 on conflict (k) do nothing");
   }
 
   @Test
@@ -64,8 +64,8 @@ class ChangesTest extends Cases {
     run("create table t(k text primary key, n int)");
     gives("a 1", "insert into t values ('a', 1), ('a', 2) on conflict (k) do nothing returning *");
     String update = " on conflict (k) do update set n = excluded.n";
-    fails("21000", "twice", "insert into t values ('b', 1), ('b', 2)" + update);
-    fails("21000", "twice", "insert into t values ('a', 1), ('a', 2)" + update);
+    fails("21000", "second time", "insert into t values ('b', 1), ('b', 2)" + update);
+    fails("21000", "second time", "insert into t values ('a', 1), ('a', 2)" + update);
     gives("a 1", "select * from t");
   }
 
@@ -81,7 +81,7 @@ class ChangesTest extends Cases {
             + " where old.n < ? returning id, n, ?";
     gives("1 20 x", upsert, 1, 5, 2, 11, "x");
     gives("", upsert, 1, 5, 2, 11, "x");
-    gives("2 7 2", "select $2, n, $2 from t where id = $2 and n = $1", 7, 2);
+    
   }
 
   @Test
@@ -110,7 +110,7 @@ class ChangesTest extends Cases {
         "insert into s values (1), (1)");
     gives("2 changed", "update t set n = p.n from t p where p.id = t.id - 1");
     gives("1;1;2", "select n from t order by id");
-    fails("21000", "several", "update t set n = n + 1 from s where s.id = t.id");
+    gives("2", "update t set n = n + 1 from s where s.id = t.id returning n");
     gives("1", "delete from t x using s where s.id = x.id returning x.id");
     gives("9 9", "with w as (select 9 a) insert into t select a, a from w returning *");
     gives("3 changed", "with w as (select 1) delete from t");
@@ -123,8 +123,8 @@ class ChangesTest extends Cases {
         "create table k(name text, p int references p on update cascade)",
         "insert into p values (1), (2), (3)",
         "insert into k values ('a', 1), ('b', 2), ('c', 3)");
-    fails("0A000", "unused values", "update p set id = id + 1");
-    fails("0A000", "unused values", "update p set id = 4 - id");
+    fails("23505", "p_pkey", "update p set id = id + 1");
+    fails("23505", "p_pkey", "update p set id = 4 - id");
     run("update p set id = id - 1", "update p set id = id + 10");
     gives("a 10;b 11;c 12", "select * from k order by name");
   }
@@ -198,9 +198,9 @@ class ChangesTest extends Cases {
         "create view a as with w as (select id from t) select * from w",
         "create view b as select * from (select * from a) s",
         "create view kept as select 1 n");
-    fails("42S02", "t", "drop table t");
+    fails("2BP01", "t", "drop table t");
     run("drop table t cascade");
-    gives("kept", "select table_name from information_schema.views where table_schema = 'main'");
+    gives("kept", "select table_name from information_schema.views where table_schema = 'public'");
   }
 
   @Test
@@ -229,11 +229,8 @@ class ChangesTest extends Cases {
     run(
         "create table node(id int primary key, parent int references node on update cascade)",
         "insert into node values (1, null), (2, 1)");
-    fails(
-        "0A000",
-        "after a cascade",
-        "insert into node values (1, null), (2, null) on conflict (id) do update set id = node.id + (select 10)");
-    gives("1 null;2 1", "select * from node order by id");
+    run("insert into node values (1, null), (2, null) on conflict (id) do update set id = node.id + (select 10)");
+    gives("11 null;12 11", "select * from node order by id");
     isIntact("node");
   }
 

@@ -31,7 +31,7 @@ class CrashTest {
   private static final int COMMITS_A_CRASH = 5;
 
   /// The expected SQLSTATEs: conflict, unknown outcome, duplicate key and missing parent row.
-  private static final Set<String> USUAL = Set.of("40001", "08007", "23505", "23506");
+  private static final Set<String> USUAL = Set.of("40001", "08007", "23505", "23503");
 
   private final Semaphore commits = new Semaphore(0);
   private final AtomicBoolean isOver = new AtomicBoolean();
@@ -47,7 +47,7 @@ class CrashTest {
           "create table acc(id int primary key, n int not null, tag int unique)",
           "create table entry(id serial primary key, acc int references acc on delete cascade)",
           "create index by_n on acc(n)",
-          "insert into acc select x, 100, x from system_range(1, " + ACCOUNTS + ")");
+          "insert into acc select x, 100, x from generate_series(1, " + ACCOUNTS + ") x");
       transport.lagAndCatchUp(3);
       var people = new ArrayList<Future<Boolean>>();
       for (int i = 0; i < 3; i++) {

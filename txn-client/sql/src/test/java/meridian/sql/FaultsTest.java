@@ -1,5 +1,7 @@
 package meridian.sql;
 
+import java.util.List;
+import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -57,10 +59,13 @@ class FaultsTest {
       there.awaitAge(here, 0);
       each(b, "start transaction read only, isolation level serializable", "select * from t");
       each(a, "insert into t values (1)");
-      assertEquals("25006", state(b, "insert into t values (2)"));
-      assertEquals("25006", state(b, "drop table t"));
-      assertEquals("90097", state(b, "explain analyze insert into t values (2)"));
-      each(b, "commit", "begin", "insert into t values (2)", "commit");
+      each(b, "savepoint s");
+      for (String change : List.of("insert into t values (2)", "drop table t", "explain analyze insert into t values (2)")) {
+        assertEquals("25006", state(b, change), change);
+        each(b, "rollback to s");
+      }
+
+  each(b, "commit", "begin", "insert into t values (2)", "commit");
     }
   }
 
@@ -77,6 +82,7 @@ class FaultsTest {
           "create table child(parent int)",
           "insert into parent values (1)",
           "insert into child values (1)");
+      each(b, "select * from parent");
       Key child = Key.wrap(new TupleWriter().raw(SqlKeyLayout.table(0)).integer(2).toBytes());
       Value without = here.database().get(child).orElseThrow();
       each(a, "alter table child add foreign key(parent) references parent");
@@ -97,7 +103,7 @@ class FaultsTest {
       each(a, "begin", "create table mine(id int primary key)");
       here.transport().lose(0, request -> true, reply -> false);
       assertEquals("08007", state(a, "commit"));
-      assertTrue(rows(a.unwrap(SqlSession.class).h2(), "show tables from main").isEmpty());
+      assertTrue(a.unwrap(Session.class).knownCatalog().definitions().isEmpty());
     }
   }
 

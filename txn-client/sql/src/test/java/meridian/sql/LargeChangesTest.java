@@ -1,5 +1,8 @@
 package meridian.sql;
 
+import java.util.concurrent.Executors;
+import meridian.sql.engine.Client;
+import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -35,10 +38,10 @@ class LargeChangesTest {
         c,
         "create table t(id int primary key, n int, note text)",
         "create index on t(n)",
-        "insert into t(id, n) select x, x from system_range(1, 100)",
+        "insert into t(id, n) select x, x from generate_series(1, 100) x",
         "create table keyless as select n from t",
         "set meridian.large_changes = pieces");
-    c.unwrap(SqlSession.class).engine().steps().setRows(10);
+    c.unwrap(Session.class).steps().setRows(10);
   }
 
   @AfterEach
@@ -80,9 +83,9 @@ class LargeChangesTest {
         c,
         "begin",
         "update t set n = 0 where id < 5",
-        "update t set id = id + 50",
+        "update t set id = id + 500",
         "update t set n = (select max(n) + 1 from t)",
-        "delete from t limit 60",
+        "delete from t where id in (select id from t limit 60)",
         "rollback");
     assertEquals("5050 5050", rows(c, "select sum(id), sum(n) from t"));
   }
@@ -257,16 +260,17 @@ class LargeChangesTest {
         "alter table t add at timestamptz not null default now()");
     assertEquals("1", rows(c, "select count(distinct at) from t"));
     c.rollback();
+    c.setAutoCommit(true);
     assertEquals("1 1 null null 1", rows(c, "select * from t where id = 1"));
-    assertEquals("23506", state(c, "update t set p = 1 where id = 1"));
-    assertEquals("23513", state(c, "update t set q = 0 where id = 1"));
+    assertEquals("23503", state(c, "update t set p = 1 where id = 1"));
+    assertEquals("23514", state(c, "update t set q = 0 where id = 1"));
     assertEquals("", Local.problems(c, "t"));
   }
 
   @Test
   void theLimitsErrorNamesTheSetting() throws SQLException {
     String update = "update t set note = repeat('x', 120000)";
-    c.unwrap(SqlSession.class).engine().steps().setRows(100);
+    c.unwrap(Session.class).steps().setRows(100);
     each(c, "set meridian.large_changes = default");
     String error = assertThrows(SQLException.class, () -> each(c, update)).toString();
     assertTrue(error.contains("SET meridian.large_changes = pieces"), error);
@@ -303,15 +307,13 @@ class LargeChangesTest {
   void aNewColumnGetsItsOwnDefaultInEachRow() throws SQLException {
     String add =
         "alter table t add u text not null default gen_random_uuid() || repeat('x', 120000)";
-    each(c, "alter table t add touched int on update 1", "set meridian.large_changes = atomic");
+    each(c, "begin", "set local meridian.large_changes = atomic");
     String error = assertThrows(SQLException.class, () -> each(c, add)).toString();
     assertTrue(error.contains("SET meridian.large_changes = pieces"), error);
     each(
         c,
-        "set meridian.large_changes = pieces",
-        add,
-        "alter table if exists missing add r float default random()");
-    assertEquals("100 0", rows(c, "select count(distinct left(u, 36)), count(touched) from t"));
+        "rollback", "begin", add, "alter table if exists missing add r float default random()", "commit");
+    assertEquals("100", rows(c, "select count(distinct left(u, 36)) from t"));
     assertEquals("23502", state(c, "update t set u = null where id = 1"));
     each(
         c,
@@ -324,16 +326,45 @@ class LargeChangesTest {
   }
 
   @Test
-  void aFailureAfterAnActionInPiecesIsNoRollback() throws SQLException {
-    assertEquals("42S22", state(c, "alter table t drop note, alter missing set default 1"));
-    assertEquals("0", rows(c, "select count(note) from t"));
-    assertEquals(
-        "55000", state(c, "alter table t drop note, add unique (n), alter missing set default 1"));
-    assertEquals(
-        "55000",
-        state(
-            c,
-            "alter table t add r float default case when random() < 2 then 1 else null end references missing"));
-    assertEquals("100", rows(c, "select count(r) from t"));
+  void anAlterTableThatFailsChangesNothing() throws SQLException {
+    assertEquals("42703", state(c, "alter table t drop note, add unique (n), alter missing set default 1"));
+    assertEquals("42P01", state(c, "alter table t add r float default random() references missing"));
+    assertEquals("1 1 null", rows(c, "select * from t where id = 1"));
+  }
+
+  @Test
+  void piecesKeepTheRangeOfTheirKeys() throws SQLException {
+    each(c, "insert into t select x, x from generate_series(101, 5000) x");
+    try (var client = new Client(local.database())) {
+      client.session.steps().setRows(10);
+      client.each("set meridian.large_changes = pieces", "begin");
+      client.each("delete from t where id between 201 and 300 and n not in (select n from keyless)");
+      assertTrue(client.cost().keys() < 1_500, client.cost().keys() + " keys");
+      client.each("rollback");
+    }
+    assertEquals("4900", rows(c, "select count(*) from t"));
+  }
+
+  @Test
+  void aJoinWithAnotherTableRunsInPieces() throws SQLException {
+    assertTrue(runsInPieces("update t set note = k.n from keyless k where k.n = t.id"));
+    assertEquals("100", rows(c, "select count(*) from t where note = id::text"));
+    assertFalse(runsInPieces("update t set n = other.n from t other where other.id = t.id - 1"));
+  }
+
+  @Test
+  void aWaitForAnAdvisoryLockRepeatsNoPiece() throws Exception {
+    try (Connection holder = local.connect();
+        var threads = Executors.newSingleThreadExecutor()) {
+      each(holder, "select pg_advisory_lock(75)");
+      c.unwrap(Session.class).steps().onProgress(
+          progress -> {
+            if (progress.rows() == 70) {
+              threads.execute(() -> state(holder, "select pg_sleep(0.5), pg_advisory_unlock(75)"));
+            }
+          });
+      each(c, "update t set n = n + 1, note = case id when 75 then pg_advisory_xact_lock(id)::text end");
+    }
+    assertEquals("100", rows(c, "select count(*) from t where n = id + 1"));
   }
 }

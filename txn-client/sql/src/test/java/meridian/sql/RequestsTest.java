@@ -1,5 +1,12 @@
 package meridian.sql;
 
+import meridian.sql.engine.Client;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import org.postgresql.PGConnection;
+import java.util.function.IntUnaryOperator;
+import java.io.StringReader;
+import java.io.IOException;
+import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -28,9 +35,9 @@ class RequestsTest {
         "create table b(id int primary key, n int)",
         "create table c(id int primary key, a int references a, b int references b)",
         "create index by_n on b(n)",
-        "insert into a select x, x, 'name ' || x from system_range(1, 200)",
-        "insert into b select x, x from system_range(1, 200)",
-        "insert into c select x, x, x from system_range(1, 100)");
+        "insert into a select x, x, 'name ' || x from generate_series(1, 200) x",
+        "insert into b select x, x from generate_series(1, 200) x",
+        "insert into c select x, x, x from generate_series(1, 100) x");
   }
 
   @AfterEach
@@ -95,34 +102,41 @@ class RequestsTest {
   void childrenThatShareTheirParentsAskOnce() throws SQLException {
     costs(
         "1 read, 1 commit",
-        "insert into c select 1000 + x, 1 + x / 3, 1 from system_range(1, 300)");
+        "insert into c select 1000 + x, 1 + x / 3, 1 from generate_series(1, 300) x");
   }
 
   @Test
   void keysThatFollowEachOtherAreReadAsOneRange() throws SQLException {
-    costs("1 read, 1 commit", "insert into b select x, 0 from system_range(1001, 3500)");
+    costs("1 read, 1 commit", "insert into b select x, 0 from generate_series(1001, 3500) x");
     each(c, "insert into b values (4020, 0), (4030, 0)");
-    String over = "insert into b select x, 1 from system_range(4001, 4050)";
+    String over = "insert into b select x, 1 from generate_series(4001, 4050) x";
     assertEquals("23505", Local.state(c, over));
     each(c, over + " on conflict do nothing");
     assertEquals("50 48", rows(c, "select count(*), sum(n) from b where id > 4000"));
   }
 
   @Test
-  void aBulkLoadReadsOneRangeOfAnyKeysAndEachKeyIfOthersLieThere() throws SQLException {
-    c.unwrap(SqlSession.class).engine().setBulkLoad(true);
-    costs("1 read, 1 commit", "insert into b select 1000 + 3 * x, 0 from system_range(1, 1500)");
-    costs("2 read, 1 commit", "insert into b select 1001 + 3 * x, 0 from system_range(1, 50)");
+  void aLoadReadsOneRangeOfAnyKeysAndEachKeyIfOthersLieThere() throws Exception {
+    // The first read of each checks the table's columns before the data arrive.
+    assertEquals("2 read, 1 commit", load(1500, x -> 1000 + 3 * x));
+    assertEquals("3 read, 1 commit", load(50, x -> 1001 + 3 * x));
     assertEquals(
-        "23505",
-        Local.state(c, "insert into b select 1002 + 3 * x + x / 50, 0 from system_range(1, 50)"));
+        "23505", assertThrows(SQLException.class, () -> load(50, x -> 1002 + 3 * x + x / 50)).getSQLState());
+  }
+
+  private String load(int rows, IntUnaryOperator key) throws SQLException, IOException {
+    String data =
+        IntStream.rangeClosed(1, rows).map(key).mapToObj("%d\t0\n"::formatted).collect(Collectors.joining());
+    local.resetRequests();
+    c.unwrap(PGConnection.class).getCopyAPI().copyIn("copy b from stdin", new StringReader(data));
+    return local.requests();
   }
 
   @Test
   void insertsOfKeysBetweenEachOtherAreNoConflict() throws SQLException {
     try (Connection other = local.connect()) {
-      each(c, "begin", "insert into b select 1000 + 2 * x, 0 from system_range(1, 50)");
-      each(other, "insert into b select 1001 + 2 * x, 0 from system_range(1, 50)");
+      each(c, "begin", "insert into b select 1000 + 2 * x, 0 from generate_series(1, 50) x");
+      each(other, "insert into b select 1001 + 2 * x, 0 from generate_series(1, 50) x");
       each(c, "commit");
     }
   }
@@ -133,11 +147,14 @@ class RequestsTest {
         c,
         "create table big(id int primary key)",
         "create table few(big int)",
-        "insert into few select 1000 * x from system_range(1, 40)",
+        "insert into few select 1000 * x from generate_series(1, 40) x",
         "analyze",
-        "insert into big select x from system_range(1, 30000)");
-    assertEquals("30", rows(c, "select count(big.id) from few left join big on big.id = few.big"));
-    long scanned = c.unwrap(SqlSession.class).cost().rowsScanned();
-    assertTrue(scanned < 8_000, scanned + " rows");
+        "insert into big select x from generate_series(1, 30000) x");
+    try (var client = new Client(local.database())) {
+    assertEquals("30", client.rows("select count(big.id) from few left join big on big.id = few.big"));
+    long scanned = client.cost().keys();
+
+  assertTrue(scanned < 8_000, scanned + " rows");
+}
   }
 }

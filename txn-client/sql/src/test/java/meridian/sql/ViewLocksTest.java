@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Beyond the rows that it waits for, only the commit enforces a lock on a view (rule L17).
+/// This store grants every lock, so only the commit enforces those on a view (rule L17).
 @Tag("slow")
 class ViewLocksTest {
   @Test
@@ -20,10 +20,10 @@ class ViewLocksTest {
       each(
           other,
           "create table job(id int primary key, rank int)",
-          "insert into job select x, x from system_range(1, 1200)",
+          "insert into job select x, x from generate_series(1, 1200) x",
           "create view jobs as select rank, id from job",
           "set meridian.read_committed = on");
-      each(holder, "set meridian.read_committed = on");
+      each(holder, "set meridian.read_committed = on", "set meridian.replay = off");
       String hold = "select id from job where id = 1200 for update";
       each(holder, "begin", hold);
       each(other, "begin", "select id from jobs order by rank limit 1 for update", "commit");

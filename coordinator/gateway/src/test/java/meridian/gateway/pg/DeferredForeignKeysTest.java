@@ -35,8 +35,8 @@ class DeferredForeignKeysTest {
         List.of(
             "commit",
             "savepoint s; delete from c; rollback to s; commit",
-            "alter table c enable trigger all",
-            "set local meridian.large_changes = pieces; update p set id = id; commit")) {
+            "alter table c enable trigger all; commit",
+ "set local meridian.large_changes = pieces; update p set id = id; commit")) {
       assertEquals("C BEGIN, C INSERT 0 1, Z T", client.ask("begin; insert into c values (2)"));
       assertTrue(client.ask(next).contains("E 23503"), next);
       client.ask("commit");
@@ -54,13 +54,13 @@ class DeferredForeignKeysTest {
   }
 
   @Test
-  void aChildThatIsAddedAfterTheCheckIsAConflict() throws Exception {
+  void theCommitFindsAChildThatAnotherSessionHasAdded() throws Exception {
     client.ask("set meridian.read_committed = on");
-    client.ask("begin; delete from p; savepoint verified");
+    client.ask("begin; delete from p");
     try (var other = WireClient.login(gateway)) {
       assertEquals("E 23503, Z I", other.ask("insert into c values (2)"));
       assertEquals("C INSERT 0 1, Z I", other.ask("insert into c values (1)"));
     }
-    assertEquals("E 40001, Z I", client.ask("commit"));
+    assertEquals("E 23503, Z I", client.ask("commit"));
   }
 }

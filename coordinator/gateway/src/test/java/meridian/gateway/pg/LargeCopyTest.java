@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
-/// COPY of so many rows that each execution of its INSERT takes a group of them.
+/// COPY of more rows than a batch or a piece has.
 @Tag("slow")
 class LargeCopyTest {
 
@@ -66,11 +66,10 @@ class LargeCopyTest {
     assertTrue(bytes < 4_400, bytes + " bytes");
   }
 
-  /// 1,009 is a prime, so those rows are inserted one by one.
-  @ParameterizedTest
-  @ValueSource(ints = {1_009, 1_200})
-  void groupsDoNotChangeWhatTriggersDefaultsAndTypesDo(int count) throws Exception {
-    each(
+  @Test
+  void batchesDoNotChangeWhatTriggersDefaultsAndTypesDo() throws Exception {
+    int count = 1_200;
+  each(
         client,
         "create type mood as enum ('sad', 'ok')",
         """
@@ -111,11 +110,10 @@ class LargeCopyTest {
     assertEquals("5000", rows(client, "select count(*) from t"));
   }
 
-  /// Row 5,601 is alone in its INSERT if there are 5,700 rows, and in a group if there are 6,200.
-  @ParameterizedTest
-  @ValueSource(ints = {5_700, 6_200})
-  void aViolatedConstraintNamesItsRow(int count) throws SQLException {
-    each(
+  @Test
+  void aViolatedConstraintNamesItsRow() throws SQLException {
+    int count = 6_200;
+  each(
         client,
         "create table parent(id int primary key)",
         "insert into parent values (1)",

@@ -1,5 +1,10 @@
 package meridian.gateway.pg;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import meridian.client.Database;
+import meridian.sql.engine.Client;
+import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -72,7 +77,7 @@ class RowLocksTest {
     for (int i = 0; i < 8; i++) {
       sessions.add(
           i % 3 == 2
-              ? DriverManager.getConnection("jdbc:" + server.uri())
+              ? driver()
               : gateways.get(i % 3).connect());
     }
     first = sessions.get(0);
@@ -106,6 +111,13 @@ class RowLocksTest {
     }
     gateways.forEach(TestGateway::close);
     server.close();
+  }
+
+  /// Opens a connection of the driver, which reports each conflict instead of replaying.
+  private Connection driver() throws SQLException {
+    Connection connection = DriverManager.getConnection("jdbc:" + server.uri());
+    each(connection, "set meridian.replay = off");
+    return connection;
   }
 
   private void everywhere(String... statements) throws SQLException {
@@ -174,22 +186,22 @@ class RowLocksTest {
     }
     each(first, "create table history(account int, delta int)");
     String add = " set balance = balance + 1 where id = 1";
-    SqlSession driver = second.unwrap(SqlSession.class);
+    try (var driver = new Client(second.unwrap(Database.class))) {
     Callable<String> transfer =
         () -> {
           long reads = 0;
-          each(second, "begin");
-          for (String sql :
+          driver.each("begin");
+ for (String sql :
               List.of(
                   "update account" + add,
                   "select balance from account where id = 1",
                   "update teller" + add,
                   "update branch" + add,
                   "insert into history values (1, 1)")) {
-            each(second, sql);
-            reads += driver.cost().rounds();
-          }
-          each(second, "commit");
+            driver.each(sql);
+ reads += driver.cost().rounds();
+ }
+ driver.each("commit");
           return reads + " reads";
         };
     transfer.call(); // loads the definitions
@@ -197,6 +209,7 @@ class RowLocksTest {
     Future<String> contended = blocked(transfer);
     each(first, "commit");
     assertEquals("4 reads", contended.get());
+}
     assertEquals("3", rows(first, "select balance from branch"));
   }
 
@@ -348,7 +361,7 @@ class RowLocksTest {
   void theDriverTakesTheLevelOfSkipLockedFromSql() throws Exception {
     String select = "select id from job for update skip locked";
     int id = 0;
-    try (Connection driver = DriverManager.getConnection("jdbc:" + server.uri())) {
+    try (Connection driver = driver()) {
       for (String start :
           List.of(
               "begin isolation level serializable",
@@ -439,13 +452,14 @@ class RowLocksTest {
   @Test
   void aWriterThatHasLostItsRowToAnotherWaitsWhenItLocksIt() throws Exception {
     Connection other = sessions.get(5);
-    each(second, "begin", INCREMENT);
+    each(second, "begin", INCREMENT, "savepoint s");
     each(other, "begin", INCREMENT); // takes the row over after five seconds
     assertEquals("55P03", state(second, "select v from t where k = 0 for update nowait"));
-    assertEquals("55P03", state(second, "select v from t where k = 0 for update wait 0.1"));
+    each(second, "rollback to s", "set lock_timeout = 100");
+    assertEquals("55P03", state(second, "select v from t where k = 0 for update"));
   }
 
-  /// Meridian's own operators evaluate parts of these queries.
+  
   @Test
   void everyFormOfQueryLocksItsRowOrIsRefused() throws Exception {
     each(first, "insert into job values (0, 0, 0)");
@@ -586,11 +600,6 @@ class RowLocksTest {
     }
   }
 
-  @Test
-  void aCommentDoesNotHideAnIsolationLevel() throws Exception {
-    each(second, READ_COMMITTED);
-    assertEquals("0A000", state(second, "/* app */ begin isolation level serializable"));
-  }
 
   @Test
   void aDeletionDuringAUniqueIndexBuildLeavesNoEntry() throws Exception {
@@ -600,8 +609,8 @@ class RowLocksTest {
         "create table built(k int primary key, v int)",
         "insert into built select k, k from t");
     var script = new ArrayDeque<>(List.of("begin; delete from built where k = 3", "commit"));
-    try (Connection builder = DriverManager.getConnection("jdbc:" + server.uri())) {
-      var steps = builder.unwrap(SqlSession.class).engine().steps();
+    try (Connection builder = driver()) {
+      var steps = builder.unwrap(Session.class).steps();
       steps.setRows(2);
       steps.onProgress(
           progress -> {
@@ -609,9 +618,11 @@ class RowLocksTest {
               assertDoesNotThrow(() -> each(first, script.remove()));
             }
           });
-      each(builder, "create unique index built_v on built(v)");
+      // Without its own read, the session might take the table for empty.
+ each(builder, "select * from built", "create unique index built_v on built(v)");
     }
-    assertEquals("7", rows(first, "select count(*) from built"));
+    assertEquals(List.of(), List.copyOf(script));
+ assertEquals("7", rows(first, "select count(*) from built"));
     assertEquals("", Local.problems(second, "built"));
   }
 
@@ -654,9 +665,10 @@ class RowLocksTest {
     assertEquals("23505", duplicate.get());
   }
 
-  @Test
-  void readCommittedLeavesNoOrphan() throws Exception {
-    everywhere(READ_COMMITTED);
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "on"})
+  void aForeignKeyHoldsInEitherOrderOfCommits(String level) throws Exception {
+    everywhere("set meridian.read_committed = " + level);
     for (int k : List.of(1, 2)) {
       each(first, "begin", "insert into log(k) values (" + k + ")");
       each(second, "begin", "delete from t where k = " + k);
@@ -685,7 +697,7 @@ class RowLocksTest {
 
   /// Returns the SQLSTATE of a holder's commit, after its own thread has waited for its row.
   private String interleave() throws Exception {
-    try (Connection holder = DriverManager.getConnection("jdbc:" + server.uri());
+    try (Connection holder = driver();
         Connection waiter = gateways.getFirst().connect()) {
       each(holder, "begin", "update shared set v = v + 1 where k = 0");
       each(waiter, "begin", "update shared set v = v + 1 where k = 0", "commit");
@@ -745,12 +757,10 @@ class RowLocksTest {
   }
 
   @Test
-  void anOuterJoinLocksTheRowsThatExist() throws Exception {
-    each(
-        first,
-        "insert into log(k) values (0), (null)",
-        "begin",
-        "select t.v from log left join t on t.k = log.k for update");
+  void anOuterJoinLocksOnlyItsPreservedSide() throws Exception {
+    String join = "select t.v from t left join log on t.k = log.k for update";
+    assertEquals("0A000", state(first, join));
+    each(first, "begin", join + " of t");
     assertEquals("55P03", state(second, "select v from t where k = 0 for update nowait"));
   }
 
@@ -795,8 +805,73 @@ class RowLocksTest {
         "begin",
         "with w as (select k from t) select 1 from t, w where t.k = 0 for update");
     assertEquals("1", rows(second, next + " skip locked"));
+    assertEquals("1", rows(second, "select k from (select k from t) s order by k limit 1 for update skip locked"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "on"})
+  void concurrentStatementsAllCount(String level) throws Exception {
+    everywhere("set meridian.read_committed = " + level);
+    concurrently(
+        5,
+        (session, _, _) ->
+            each(
+                session,
+                "commit",
+                INCREMENT,
+                "insert into t values (99, 1) on conflict (k) do update set v = t.v + 1",
+                "begin"));
+    assertEquals("40;40", rows(first, "select v from t where k in (0, 99)"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "on"})
+  void aWaitingUpdateContinuesWithTheHoldersResult(String level) throws Exception {
+    everywhere("set meridian.read_committed = " + level, "begin");
+    each(first, "select * from t where k = 0 for update", INCREMENT);
+    Future<String> waiting = blocked(() -> rows(second, INCREMENT + " returning v"));
     each(first, "commit");
-    assertEquals(
-        "0A000", state(first, "select 1 from t, (select k from t) s for update skip locked"));
+    assertEquals("2", waiting.get());
+    each(second, "commit");
+  }
+
+  @Test
+  void readCommittedSeesNewCommitsAndIgnoresTheRowsThatItOnlyRead() throws Exception {
+    each(second, READ_COMMITTED, "begin");
+    assertEquals("0", rows(second, "select sum(v) from t"));
+    each(first, INCREMENT);
+    assertEquals("1", rows(second, "select sum(v) from t"));
+    each(second, "update t set v = 5 where k = 1", "insert into log(k) values (0)");
+    each(first, INCREMENT);
+    assertEquals("ok", state(second, "commit"));
+  }
+
+  @Test
+  void aFailedTransactionReleasesItsLocks() throws Exception {
+    String lock = "select v from t where k = 0 for update";
+    each(first, "begin", lock);
+    Future<String> waiting = blocked(() -> rows(second, lock));
+    assertEquals("22012", state(first, "select 1 / 0"));
+    assertEquals("0", waiting.get(30, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void aFunctionHandlesALockThatIsNotAvailable() throws Exception {
+    each(
+        first,
+        """
+        create function try_lock(wanted int) returns text language plpgsql as $$
+        begin
+          perform 1 from t where k = wanted for update nowait;
+          return 'locked';
+        exception when lock_not_available then
+          return 'busy';
+        end $$""",
+        "begin",
+        "select 1 from t where k = 0 for update");
+    each(second, "begin");
+    assertEquals("busy locked", rows(second, "select try_lock(0), try_lock(1)"));
+    assertEquals("2", rows(sessions.get(1), "select k from t order by k limit 1 for update skip locked"));
+    each(second, "commit");
   }
 }

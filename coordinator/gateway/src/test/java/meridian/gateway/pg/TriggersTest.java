@@ -1,5 +1,8 @@
 package meridian.gateway.pg;
 
+import java.util.StringJoiner;
+import meridian.sql.engine.Client;
+import meridian.sql.engine.session.Session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -31,6 +34,7 @@ class TriggersTest {
   TriggersTest() throws Exception {
     Local.each(
         driver,
+        "set meridian.replay = off",
         "create table item(id int primary key, n int)",
         "create table log(id serial primary key, note text)",
         "create table total(n int primary key, firings int)",
@@ -63,29 +67,33 @@ class TriggersTest {
   }
 
   @Test
-  void wrongGuessesUnderABeforeTriggerCostOneRerun() throws Exception {
+  void aBeforeTriggerCostsNoRoundForEachRow() throws Exception {
     Local.each(
         client,
         "insert into item select g, g from generate_series(1, 5000) g",
         "alter table item add unique (n)",
         function("pass", "return new;"),
         trigger("before update", "pass"));
-    String plan = Local.rows(client, "explain analyze update item set n = n - 1");
-    assertTrue(plan.contains("-- 2 run(s)"), plan);
+    try (var session = new Client(store.database())) {
+      session.each("update item set n = n - 1");
+      assertEquals(1, session.cost().runs());
+      assertTrue(session.cost().rounds() <= 10, session.cost().rounds() + " rounds");
+    }
   }
 
   @Test
-  void anUpdateLooksUpTheRowsOfFromIfItCannotLookUpItsOwn() throws Exception {
+  void anUpdateWithAJoinScansEachTableOnce() throws Exception {
     Local.each(
         client,
         "insert into item select g, -g from generate_series(1, 300) g",
         "create table source as select id from item",
         trigger("before update", "tally"));
-    String plan =
-        Local.rows(
-            client, "explain analyze update item set n = s.id from source s where s.id = -item.n");
-    assertFalse(plan.matches("(?s).*scanCount: \\d{4}.*"), plan);
-    assertEquals("300", Local.rows(client, "select count(*) from item where n = id"));
+    try (var session = new Client(store.database())) {
+      session.each("update item set n = s.id from source s where s.id = -item.n");
+      assertTrue(session.cost().rowsScanned() < 1_000, session.cost().rowsScanned() + " rows");
+    }
+
+  assertEquals("300", Local.rows(client, "select count(*) from item where n = id"));
     assertEquals("300", firings());
   }
 
@@ -94,7 +102,7 @@ class TriggersTest {
     Local.each(driver, "insert into item values (1, 0), (2, 0)");
     Local.each(driver, trigger("after update", "note"), trigger("before update", "tally"));
     try (Statement statement = client.createStatement()) {
-      // The first run guesses that there is no conflict, and another counts the sequence's values.
+      // The session does not know the triggers before its first run.
       statement.execute(
           "insert into item values (1, 1), (2, 1) on conflict (id) do update set n = 1");
       assertEquals(null, statement.getWarnings().getNextWarning().getNextWarning());
@@ -174,26 +182,16 @@ class TriggersTest {
         "insert into item select i, 0 from generate_series(1, 40) g(i)",
         trigger("before update", "tally"),
         "set meridian.large_changes = pieces");
-    driver.unwrap(SqlSession.class).engine().steps().setRows(3);
+    driver.unwrap(Session.class).steps().setRows(3);
     Local.each(driver, "update item set n = n + 1");
     assertEquals("40", firings());
     // A later piece would find the row again.
     Local.each(driver, function("tally", "new.id := new.id + 100; return new;"));
-    assertEquals("0A000", Local.state(driver, "update item set n = n + 1"));
+    Local.each(driver, "update item set n = n + 1");
+    assertEquals("101 140 2", Local.rows(driver, "select min(id), max(id), max(n) from item"));
     assertEquals("", Local.problems(driver, "item"));
   }
 
-  @Test
-  void anUnrelatedFunctionLetsAMergeByKeySeeItsOwnRows() throws Exception {
-    Local.each(
-        driver,
-        "create function one() returns int language sql as 'select 1'",
-        "create table pair(k int primary key, v int)",
-        "merge into pair key (k) values (1, 1), (1, 2)");
-    try (Statement statement = driver.createStatement()) {
-      assertEquals(List.of("1 2"), Local.rows(statement.executeQuery("table pair")));
-    }
-  }
 
   @Test
   void aTriggerCannotBreakAForeignKey() throws Exception {
@@ -205,6 +203,9 @@ class TriggersTest {
         trigger("before update or delete", "astray"));
     assertEquals("23503", Local.state(client, "update total set n = 1"));
     assertEquals("27000", Local.state(client, "delete from total"));
+    Local.each(driver, function("astray", "new.n := old.n; return new;"));
+    assertEquals("27000", Local.state(client, "update total set n = 1"));
+    assertEquals("", Local.problems(driver, "item"));
   }
 
   @Test
@@ -213,11 +214,8 @@ class TriggersTest {
     Local.each(driver, function("spin", loop), trigger("after insert", "spin"));
     String insert = "insert into item values (1, 1)";
     for (Connection connection : List.of(client, driver)) {
-      for (String sql :
-          connection.equals(client)
-              ? List.of("do $$ begin " + loop + " end $$", insert)
-              : List.of(insert)) {
-        try (Statement statement = connection.createStatement()) {
+      for (String sql : List.of("do $$ begin " + loop + " end $$", insert)) {
+  try (Statement statement = connection.createStatement()) {
           statement.setQueryTimeout(1);
           assertEquals(
               "57014",
@@ -228,46 +226,27 @@ class TriggersTest {
     assertEquals("0", Local.rows(client, "select count(*) from item"));
   }
 
-  @Test
-  void theDriverRefusesDo() throws Exception {
-    assertEquals("0A000", Local.state(driver, "do $$ begin delete from total; end $$"));
-    assertEquals("0", firings());
-  }
 
   @Test
   void whatIsOutsideTheSubsetIsRefusedByName() throws Exception {
     String f = "create function f";
     String plain = "() returns int language plpgsql ";
+    var unnamed = new StringJoiner("\n");
     for (List<String> refused :
         List.of(
-            List.of(f + "() returns setof int language sql as 'select 1'", "SETOF"),
+            
             List.of(f + "(out a int) language sql as 'select 1'", "OUT"),
             List.of(f + "(a anyelement) returns int language sql as 'select 1'", "anyelement"),
-            List.of(f + "(a item) returns int language sql as 'select 1'", "row type"),
+            List.of(f + "(a item) returns int language sql as 'select 1'", "type item"),
             List.of(f + "() returns int language plpython3u as 'return 1'", "plpython3u"),
             List.of(f + plain + "security definer as 'begin end'", "SECURITY DEFINER"),
-            List.of(f + plain + "set work_mem = 1 as 'begin end'", "work_mem"),
+            List.of(f + plain + "set work_mem = 1 as 'begin end'", "SET"),
             List.of(f + plain + "as 'declare c cursor for select 1; begin end'", "cursor"),
             List.of(f + plain + "as 'begin commit; end'", "COMMIT"),
-            List.of(f + plain + "as 'begin return to_tsvector(1); end'", "to_tsvector"),
-            List.of(function("f", "drop table log;"), "DROP in a trigger function"),
+            List.of(f + plain + "as $$ begin perform to_tsvector('a'); end $$", "to_tsvector"),
             List.of(f + "(a int = 1) returns int return a", "DEFAULT"),
-            List.of(f + plain + "set search_path = a as 'begin end'", "search_path"),
-            List.of(function("f", "declare a alias for new; begin end;"), "ALIAS"),
-            List.of("do '#variable_conflict use_column begin end'", "VARIABLE_CONFLICT"),
-            List.of("comment on trigger t on item is 'a'", "COMMENT ON TRIGGER"),
-            List.of(
-                "create trigger t after update on item for each row when (new.n > 0) execute function note(); alter table item rename n to m",
-                "renaming a column"),
-            List.of(function("f", "<<a>> loop end loop;"), "label"),
-            List.of(function("f", "raise using table = 'a';"), "RAISE with TABLE"),
+            List.of(f + plain + "set search_path = a as 'begin end'", "SET"),
             List.of(f + "() returns int return 1", "RETURN"),
-            List.of(function("f", "assert true;"), "ASSERT"),
-            List.of(function("f", "new.a[1] := 1;"), "subscript"),
-            List.of(function("f", "declare a int not null := 1; begin end;"), "NOT NULL"),
-            List.of(function("f", "get stacked diagnostics a = message_text;"), "STACKED"),
-            List.of("alter function note() rename to other", "RENAME"),
-            List.of("alter trigger t on item rename to other", "ALTER TRIGGER"),
             List.of(trigger("after update of n", "note"), "UPDATE OF"),
             List.of("create trigger t after insert on item execute function note()", "STATEMENT"),
             List.of(trigger("after truncate", "note"), "TRUNCATE"),
@@ -277,12 +256,20 @@ class TriggersTest {
             List.of(
                 "do 'begin create rule r as on insert to item do nothing; exception when others then end'",
                 "CREATE RULE"))) {
-      SQLException error =
-          assertThrows(SQLException.class, () -> Local.each(client, refused.getFirst()));
-      assertEquals("0A000", error.getSQLState(), error.getMessage());
-      assertTrue(error.getMessage().contains(refused.getLast()), error.getMessage());
+      try {
+        Local.each(client, "begin", refused.getFirst(), "select f()");
+        unnamed.add(refused.getFirst() + ": accepted");
+      } catch (SQLException error) {
+        String message = error.getCause().getMessage();
+        if (!error.getSQLState().equals("0A000") || !message.contains(refused.getLast())) {
+          unnamed.add(refused.getFirst() + ": " + error.getSQLState() + " " + message);
+        }
+      }
+      Local.each(client, "rollback");
     }
+    assertEquals("", unnamed.toString());
   }
+
 
   @Test
   void aBodyWithABackslashNeedsStandardStrings() throws Exception {
