@@ -24,8 +24,9 @@ import javax.tools.ToolProvider;
 public final class MutantLoader extends ClassLoader {
   private static final String OURS = "meridian.";
 
-  /// H2 is reloaded too: it finds the classes of SQL functions by name, through its own loader.
-  private static final String H2 = "org.h2.";
+  /// PostgreSQL's driver is reloaded too: it finds our socket factory by name, through its own
+  /// loader.
+  private static final String DRIVER = "org.postgresql.";
 
   /// The history checker's package prefix. The checker depends on no mutated code, so it is not
   /// reloaded.
@@ -58,7 +59,7 @@ public final class MutantLoader extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!(name.startsWith(OURS) || name.startsWith(H2)) || name.startsWith(CHECKER)) {
+    if (!(name.startsWith(OURS) || name.startsWith(DRIVER)) || name.startsWith(CHECKER)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {

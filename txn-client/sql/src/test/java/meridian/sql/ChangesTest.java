@@ -35,7 +35,10 @@ class ChangesTest extends Cases {
     fails("23505", "", "insert into u select 3, 'a', 1 on conflict (id) do nothing");
     fails(
         "23505", "", "insert into u values (2, 'a', 1) on conflict (id) do update set email = 'a'");
-    fails("42P10", "no unique", "insert into u values (3, 'c', 1) on conflict (g) do update set g = 2");
+    fails(
+        "42P10",
+        "no unique",
+        "insert into u values (3, 'c', 1) on conflict (g) do update set g = 2");
     gives(
         "1 a 7",
         "insert into u values (3, 'a', 7) on conflict on constraint one_email do update set g = excluded.g returning *");
@@ -81,7 +84,6 @@ class ChangesTest extends Cases {
             + " where old.n < ? returning id, n, ?";
     gives("1 20 x", upsert, 1, 5, 2, 11, "x");
     gives("", upsert, 1, 5, 2, 11, "x");
-    
   }
 
   @Test
@@ -229,7 +231,8 @@ class ChangesTest extends Cases {
     run(
         "create table node(id int primary key, parent int references node on update cascade)",
         "insert into node values (1, null), (2, 1)");
-    run("insert into node values (1, null), (2, null) on conflict (id) do update set id = node.id + (select 10)");
+    run(
+        "insert into node values (1, null), (2, null) on conflict (id) do update set id = node.id + (select 10)");
     gives("11 null;12 11", "select * from node order by id");
     isIntact("node");
   }

@@ -55,7 +55,7 @@ class ConcurrencyTest {
   private Boolean transfer(Local local, Random chance) throws SQLException {
     try (Connection c = local.connect()) {
       each(c, "set meridian.replay = off");
- for (int done = 0; done < TRANSFERS; ) {
+      for (int done = 0; done < TRANSFERS; ) {
         int from = 1 + chance.nextInt(ACCOUNTS);
         int to = 1 + chance.nextInt(ACCOUNTS);
         try {

@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import java.util.List;
-import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -11,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import meridian.client.fake.FakeStore;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.engine.session.Session;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,12 +60,16 @@ class FaultsTest {
       each(b, "start transaction read only, isolation level serializable", "select * from t");
       each(a, "insert into t values (1)");
       each(b, "savepoint s");
-      for (String change : List.of("insert into t values (2)", "drop table t", "explain analyze insert into t values (2)")) {
+      for (String change :
+          List.of(
+              "insert into t values (2)",
+              "drop table t",
+              "explain analyze insert into t values (2)")) {
         assertEquals("25006", state(b, change), change);
         each(b, "rollback to s");
       }
 
-  each(b, "commit", "begin", "insert into t values (2)", "commit");
+      each(b, "commit", "begin", "insert into t values (2)", "commit");
     }
   }
 

@@ -1,8 +1,5 @@
 package meridian.sql;
 
-import java.util.concurrent.Executors;
-import meridian.sql.engine.Client;
-import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -16,7 +13,10 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import meridian.sql.engine.Client;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -312,7 +312,11 @@ class LargeChangesTest {
     assertTrue(error.contains("SET meridian.large_changes = pieces"), error);
     each(
         c,
-        "rollback", "begin", add, "alter table if exists missing add r float default random()", "commit");
+        "rollback",
+        "begin",
+        add,
+        "alter table if exists missing add r float default random()",
+        "commit");
     assertEquals("100", rows(c, "select count(distinct left(u, 36)) from t"));
     assertEquals("23502", state(c, "update t set u = null where id = 1"));
     each(
@@ -327,8 +331,10 @@ class LargeChangesTest {
 
   @Test
   void anAlterTableThatFailsChangesNothing() throws SQLException {
-    assertEquals("42703", state(c, "alter table t drop note, add unique (n), alter missing set default 1"));
-    assertEquals("42P01", state(c, "alter table t add r float default random() references missing"));
+    assertEquals(
+        "42703", state(c, "alter table t drop note, add unique (n), alter missing set default 1"));
+    assertEquals(
+        "42P01", state(c, "alter table t add r float default random() references missing"));
     assertEquals("1 1 null", rows(c, "select * from t where id = 1"));
   }
 
@@ -338,7 +344,8 @@ class LargeChangesTest {
     try (var client = new Client(local.database())) {
       client.session.steps().setRows(10);
       client.each("set meridian.large_changes = pieces", "begin");
-      client.each("delete from t where id between 201 and 300 and n not in (select n from keyless)");
+      client.each(
+          "delete from t where id between 201 and 300 and n not in (select n from keyless)");
       assertTrue(client.cost().keys() < 1_500, client.cost().keys() + " keys");
       client.each("rollback");
     }
@@ -357,13 +364,18 @@ class LargeChangesTest {
     try (Connection holder = local.connect();
         var threads = Executors.newSingleThreadExecutor()) {
       each(holder, "select pg_advisory_lock(75)");
-      c.unwrap(Session.class).steps().onProgress(
-          progress -> {
-            if (progress.rows() == 70) {
-              threads.execute(() -> state(holder, "select pg_sleep(0.5), pg_advisory_unlock(75)"));
-            }
-          });
-      each(c, "update t set n = n + 1, note = case id when 75 then pg_advisory_xact_lock(id)::text end");
+      c.unwrap(Session.class)
+          .steps()
+          .onProgress(
+              progress -> {
+                if (progress.rows() == 70) {
+                  threads.execute(
+                      () -> state(holder, "select pg_sleep(0.5), pg_advisory_unlock(75)"));
+                }
+              });
+      each(
+          c,
+          "update t set n = n + 1, note = case id when 75 then pg_advisory_xact_lock(id)::text end");
     }
     assertEquals("100", rows(c, "select count(*) from t where n = id + 1"));
   }

@@ -1,7 +1,5 @@
 package meridian.sql;
 
-import java.sql.Savepoint;
-import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.problems;
 import static meridian.sql.Local.rows;
@@ -12,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -21,6 +20,7 @@ import meridian.client.Options;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.jdbc.MeridianDriver;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -378,7 +378,6 @@ class PlacedRowsTest {
       {"42P16", "create unique index on t(email)"},
       {"42P16", "alter table t add unique(email)"},
       {"42P16", "alter table t drop constraint t_pkey"},
-      
       {"0A000", "create index on t(email) tablespace pg_default"},
       {"0A000", "create unique index on t(email) tablespace eu"},
       {"0A000", "alter table t add unique(home, email) using index tablespace pg_default"},

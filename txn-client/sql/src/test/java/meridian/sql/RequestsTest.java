@@ -1,24 +1,23 @@
 package meridian.sql;
 
-import meridian.sql.engine.Client;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.postgresql.PGConnection;
-import java.util.function.IntUnaryOperator;
-import java.io.StringReader;
-import java.io.IOException;
-import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.sql.engine.Client;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
 
 /// Tests how many requests each kind of statement sends. Each can cost a cross-region round trip,
 /// so an extra request is a regression.
@@ -121,12 +120,16 @@ class RequestsTest {
     assertEquals("2 read, 1 commit", load(1500, x -> 1000 + 3 * x));
     assertEquals("3 read, 1 commit", load(50, x -> 1001 + 3 * x));
     assertEquals(
-        "23505", assertThrows(SQLException.class, () -> load(50, x -> 1002 + 3 * x + x / 50)).getSQLState());
+        "23505",
+        assertThrows(SQLException.class, () -> load(50, x -> 1002 + 3 * x + x / 50)).getSQLState());
   }
 
   private String load(int rows, IntUnaryOperator key) throws SQLException, IOException {
     String data =
-        IntStream.rangeClosed(1, rows).map(key).mapToObj("%d\t0\n"::formatted).collect(Collectors.joining());
+        IntStream.rangeClosed(1, rows)
+            .map(key)
+            .mapToObj("%d\t0\n"::formatted)
+            .collect(Collectors.joining());
     local.resetRequests();
     c.unwrap(PGConnection.class).getCopyAPI().copyIn("copy b from stdin", new StringReader(data));
     return local.requests();
@@ -151,10 +154,11 @@ class RequestsTest {
         "analyze",
         "insert into big select x from generate_series(1, 30000) x");
     try (var client = new Client(local.database())) {
-    assertEquals("30", client.rows("select count(big.id) from few left join big on big.id = few.big"));
-    long scanned = client.cost().keys();
+      assertEquals(
+          "30", client.rows("select count(big.id) from few left join big on big.id = few.big"));
+      long scanned = client.cost().keys();
 
-  assertTrue(scanned < 8_000, scanned + " rows");
-}
+      assertTrue(scanned < 8_000, scanned + " rows");
+    }
   }
 }

@@ -22,8 +22,6 @@ import meridian.sql.Local;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /// COPY of more rows than a batch or a piece has.
@@ -69,7 +67,7 @@ class LargeCopyTest {
   @Test
   void batchesDoNotChangeWhatTriggersDefaultsAndTypesDo() throws Exception {
     int count = 1_200;
-  each(
+    each(
         client,
         "create type mood as enum ('sad', 'ok')",
         """
@@ -113,7 +111,7 @@ class LargeCopyTest {
   @Test
   void aViolatedConstraintNamesItsRow() throws SQLException {
     int count = 6_200;
-  each(
+    each(
         client,
         "create table parent(id int primary key)",
         "insert into parent values (1)",

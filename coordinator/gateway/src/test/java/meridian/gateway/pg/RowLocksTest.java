@@ -1,10 +1,5 @@
 package meridian.gateway.pg;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import meridian.client.Database;
-import meridian.sql.engine.Client;
-import meridian.sql.engine.session.Session;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
@@ -31,11 +26,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.admin.NodeStats;
+import meridian.client.Database;
 import meridian.gateway.access.TestServer;
 import meridian.rights.User;
 import meridian.server.http.StatsRoutes;
 import meridian.sql.Local;
-import meridian.sql.SqlSession;
+import meridian.sql.engine.Client;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs concurrent sessions without retry code against a real server, through two gateways and the
 /// JDBC driver.
@@ -75,10 +74,7 @@ class RowLocksTest {
     server = new TestServer(folder);
     gateways = List.of(new TestGateway(server.callers()), new TestGateway(server.callers()));
     for (int i = 0; i < 8; i++) {
-      sessions.add(
-          i % 3 == 2
-              ? driver()
-              : gateways.get(i % 3).connect());
+      sessions.add(i % 3 == 2 ? driver() : gateways.get(i % 3).connect());
     }
     first = sessions.get(0);
     second = sessions.get(2);
@@ -187,29 +183,29 @@ class RowLocksTest {
     each(first, "create table history(account int, delta int)");
     String add = " set balance = balance + 1 where id = 1";
     try (var driver = new Client(second.unwrap(Database.class))) {
-    Callable<String> transfer =
-        () -> {
-          long reads = 0;
-          driver.each("begin");
- for (String sql :
-              List.of(
-                  "update account" + add,
-                  "select balance from account where id = 1",
-                  "update teller" + add,
-                  "update branch" + add,
-                  "insert into history values (1, 1)")) {
-            driver.each(sql);
- reads += driver.cost().rounds();
- }
- driver.each("commit");
-          return reads + " reads";
-        };
-    transfer.call(); // loads the definitions
-    each(first, "begin", "update branch" + add);
-    Future<String> contended = blocked(transfer);
-    each(first, "commit");
-    assertEquals("4 reads", contended.get());
-}
+      Callable<String> transfer =
+          () -> {
+            long reads = 0;
+            driver.each("begin");
+            for (String sql :
+                List.of(
+                    "update account" + add,
+                    "select balance from account where id = 1",
+                    "update teller" + add,
+                    "update branch" + add,
+                    "insert into history values (1, 1)")) {
+              driver.each(sql);
+              reads += driver.cost().rounds();
+            }
+            driver.each("commit");
+            return reads + " reads";
+          };
+      transfer.call(); // loads the definitions
+      each(first, "begin", "update branch" + add);
+      Future<String> contended = blocked(transfer);
+      each(first, "commit");
+      assertEquals("4 reads", contended.get());
+    }
     assertEquals("3", rows(first, "select balance from branch"));
   }
 
@@ -459,7 +455,6 @@ class RowLocksTest {
     assertEquals("55P03", state(second, "select v from t where k = 0 for update"));
   }
 
-  
   @Test
   void everyFormOfQueryLocksItsRowOrIsRefused() throws Exception {
     each(first, "insert into job values (0, 0, 0)");
@@ -600,7 +595,6 @@ class RowLocksTest {
     }
   }
 
-
   @Test
   void aDeletionDuringAUniqueIndexBuildLeavesNoEntry() throws Exception {
     each(
@@ -619,10 +613,10 @@ class RowLocksTest {
             }
           });
       // Without its own read, the session might take the table for empty.
- each(builder, "select * from built", "create unique index built_v on built(v)");
+      each(builder, "select * from built", "create unique index built_v on built(v)");
     }
     assertEquals(List.of(), List.copyOf(script));
- assertEquals("7", rows(first, "select count(*) from built"));
+    assertEquals("7", rows(first, "select count(*) from built"));
     assertEquals("", Local.problems(second, "built"));
   }
 
@@ -805,7 +799,10 @@ class RowLocksTest {
         "begin",
         "with w as (select k from t) select 1 from t, w where t.k = 0 for update");
     assertEquals("1", rows(second, next + " skip locked"));
-    assertEquals("1", rows(second, "select k from (select k from t) s order by k limit 1 for update skip locked"));
+    assertEquals(
+        "1",
+        rows(
+            second, "select k from (select k from t) s order by k limit 1 for update skip locked"));
   }
 
   @ParameterizedTest
@@ -871,7 +868,8 @@ class RowLocksTest {
         "select 1 from t where k = 0 for update");
     each(second, "begin");
     assertEquals("busy locked", rows(second, "select try_lock(0), try_lock(1)"));
-    assertEquals("2", rows(sessions.get(1), "select k from t order by k limit 1 for update skip locked"));
+    assertEquals(
+        "2", rows(sessions.get(1), "select k from t order by k limit 1 for update skip locked"));
     each(second, "commit");
   }
 }

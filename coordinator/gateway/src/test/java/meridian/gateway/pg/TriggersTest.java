@@ -1,10 +1,6 @@
 package meridian.gateway.pg;
 
-import java.util.StringJoiner;
-import meridian.sql.engine.Client;
-import meridian.sql.engine.session.Session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,9 +9,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.StringJoiner;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.sql.Local;
-import meridian.sql.SqlSession;
+import meridian.sql.engine.Client;
+import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,7 +91,7 @@ class TriggersTest {
       assertTrue(session.cost().rowsScanned() < 1_000, session.cost().rowsScanned() + " rows");
     }
 
-  assertEquals("300", Local.rows(client, "select count(*) from item where n = id"));
+    assertEquals("300", Local.rows(client, "select count(*) from item where n = id"));
     assertEquals("300", firings());
   }
 
@@ -192,7 +190,6 @@ class TriggersTest {
     assertEquals("", Local.problems(driver, "item"));
   }
 
-
   @Test
   void aTriggerCannotBreakAForeignKey() throws Exception {
     Local.each(
@@ -215,7 +212,7 @@ class TriggersTest {
     String insert = "insert into item values (1, 1)";
     for (Connection connection : List.of(client, driver)) {
       for (String sql : List.of("do $$ begin " + loop + " end $$", insert)) {
-  try (Statement statement = connection.createStatement()) {
+        try (Statement statement = connection.createStatement()) {
           statement.setQueryTimeout(1);
           assertEquals(
               "57014",
@@ -226,7 +223,6 @@ class TriggersTest {
     assertEquals("0", Local.rows(client, "select count(*) from item"));
   }
 
-
   @Test
   void whatIsOutsideTheSubsetIsRefusedByName() throws Exception {
     String f = "create function f";
@@ -234,7 +230,6 @@ class TriggersTest {
     var unnamed = new StringJoiner("\n");
     for (List<String> refused :
         List.of(
-            
             List.of(f + "(out a int) language sql as 'select 1'", "OUT"),
             List.of(f + "(a anyelement) returns int language sql as 'select 1'", "anyelement"),
             List.of(f + "(a item) returns int language sql as 'select 1'", "type item"),
@@ -269,7 +264,6 @@ class TriggersTest {
     }
     assertEquals("", unnamed.toString());
   }
-
 
   @Test
   void aBodyWithABackslashNeedsStandardStrings() throws Exception {

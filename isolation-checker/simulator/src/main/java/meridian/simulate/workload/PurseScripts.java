@@ -1,11 +1,11 @@
 package meridian.simulate.workload;
 
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.workload.Workload.Sql;
+import meridian.sql.syntax.SqlError;
 
 /// The scripts of [SqlWorkload] that check the rows of transactions which no commit validates. The
 /// history cannot do that, since it ignores the reads of a transaction that was rolled back.
@@ -69,7 +69,7 @@ final class PurseScripts {
         for (String query : queries) {
           rows.addAll(sql.execute(query));
         }
-      } catch (SQLException error) {
+      } catch (SqlError error) {
         sql.execute("rollback");
         throw error;
       }

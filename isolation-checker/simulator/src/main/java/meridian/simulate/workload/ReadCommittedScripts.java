@@ -23,9 +23,9 @@ final class ReadCommittedScripts {
           "create table if not exists booking(id int primary key, seat int) tablespace west",
           "create table if not exists meter(id int primary key, n int) with (replicated)",
           "insert into room values (1, 0) on conflict do nothing",
-          "insert into meter select x - 1, 0 from system_range(1, "
+          "insert into meter select x - 1, 0 from generate_series(1, "
               + METERS
-              + ") on conflict do nothing");
+              + ") x on conflict do nothing");
 
   /// So many consecutive scripts test the same promise, so that the few clients of a run collide.
   private static final int ROUND_SCRIPTS = 8;
@@ -70,7 +70,7 @@ final class ReadCommittedScripts {
     }
     if (isDeletingParent) {
       isDeletingParent = false;
-      return allowing(Set.of("23506"), "insert into child(parent) values (" + parent + ")");
+      return allowing(Set.of("23503"), "insert into child(parent) values (" + parent + ")");
     }
     // Stale reads need a fault instead of a collision, so they are tried in every round.
     return switch (chance.percent(25) ? Promise.FRESHNESS : promise) {

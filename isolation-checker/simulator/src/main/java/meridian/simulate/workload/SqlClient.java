@@ -1,35 +1,29 @@
 package meridian.simulate.workload;
 
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
-import meridian.client.Meridian;
-import meridian.client.Options;
-import meridian.jdbc.MeridianDriver;
 import meridian.simulate.cluster.ApplicationThread;
 import meridian.simulate.oracle.ClientHistory.End;
 import meridian.simulate.oracle.ClientHistory.Op;
-import meridian.sql.SqlSession;
-import meridian.sql.coordination.SharedSequences;
+import meridian.sql.engine.session.Session.Status;
+import meridian.sql.syntax.SqlError;
 import meridian.txn.Session;
 
-/// A JDBC connection over a simulated client's session. The history records SQL results, not the
+/// A SQL session over a simulated client's session. The history records SQL results, not the
 /// underlying key-value operations.
 final class SqlClient {
   /// The rows per step of a schema change, few enough that changes to the workload's tables take
   /// several steps.
   private static final int STEP_ROWS = 3;
 
-  private static final long SCRIPT_NANOS = 200_000_000;
+  private static final long SCRIPT_MICROS = 200_000;
 
   private final ApplicationThread thread;
   private long scripts;
-  private Optional<Connection> connection = Optional.empty();
+  private Optional<SimulatedSql> sql = Optional.empty();
 
   /// The callback that receives the running script's outcome and operations.
   private Optional<BiConsumer<End, List<Op>>> waiter = Optional.empty();
@@ -52,17 +46,10 @@ final class SqlClient {
     thread.proceed();
   }
 
-  /// Handles a crash of the process by reporting an unknown outcome and closing the connection.
+  /// Handles a crash of the process by reporting an unknown outcome.
   void abandon() {
     end(End.UNKNOWN);
     thread.close();
-    try {
-      if (connection.isPresent()) {
-        connection.get().close();
-      }
-    } catch (SQLException hadATransaction) {
-      // Expected: the crashed process cannot roll back its open transaction.
-    }
   }
 
   private void end(End how) {
@@ -72,32 +59,27 @@ final class SqlClient {
 
   private End run(Workload.Sql script) {
     try {
-      if (connection.isEmpty()) {
-        connection = Optional.of(MeridianDriver.connect(Meridian.over(thread, Options.defaults())));
-        SqlSession sql = connection.get().unwrap(SqlSession.class);
-        sql.engine().steps().setRows(STEP_ROWS);
-        // Like a gateway. A clock that counts scripts makes blocks idle within a short run.
-        sql.engine().sequences().share(new SharedSequences(() -> scripts * SCRIPT_NANOS));
+      if (sql.isEmpty()) {
+        // A clock that counts scripts makes the blocks of sequences idle within a short run.
+        sql = Optional.of(new SimulatedSql(thread, () -> scripts * SCRIPT_MICROS));
+        sql.get().session().steps().setRows(STEP_ROWS);
       }
       script.run(this);
       return End.COMMITTED;
-    } catch (SQLException error) {
-      return switch (String.valueOf(error.getSQLState())) {
+    } catch (SqlError error) {
+      return switch (error.state()) {
         case "40001", "40P01" -> End.ABORTED;
-        case "08007", "40003" -> End.UNKNOWN;
-        default -> throw new IllegalStateException("no fault explains " + error, error);
+        case "08007" -> End.UNKNOWN;
+        default ->
+            throw new IllegalStateException(
+                "no fault explains " + error.state() + ", " + error, error);
       };
     }
   }
 
   /// Reports each step of later schema changes.
-  void onStep(Runnable listener) throws SQLException {
-    connection
-        .orElseThrow()
-        .unwrap(SqlSession.class)
-        .engine()
-        .steps()
-        .onProgress(_ -> listener.run());
+  void onStep(Runnable listener) {
+    sql.orElseThrow().session().steps().onProgress(_ -> listener.run());
   }
 
   // Records an operation of the running script in the history.
@@ -107,32 +89,41 @@ final class SqlClient {
   }
 
   /// Runs a statement, and returns the last column of its rows.
-  List<String> execute(String sql) throws SQLException {
-    List<String> column = new ArrayList<>();
-    try (Statement statement = connection.orElseThrow().createStatement()) {
-      if (statement.execute(sql)) {
-        ResultSet rows = statement.getResultSet();
-        while (rows.next()) {
-          column.add(rows.getString(rows.getMetaData().getColumnCount()));
-        }
+  List<String> execute(String text) {
+    return sql.orElseThrow().execute(text).stream().map(List::getLast).toList();
+  }
+
+  /// Runs a statement that may fail with some SQLSTATEs, which then do not end the transaction.
+  void attempt(String text, Set<String> refusals) {
+    boolean isInTransaction = sql.orElseThrow().session().status() != Status.IDLE;
+    if (isInTransaction) {
+      execute("savepoint attempt");
+    }
+    try {
+      execute(text);
+    } catch (SqlError error) {
+      if (!refusals.contains(error.state())) {
+        throw error;
+      }
+      if (isInTransaction) {
+        execute("rollback to attempt");
       }
     }
-    return column;
   }
 
   /// Runs scripts between BEGIN and COMMIT.
-  void transact(List<Workload.Sql> steps) throws SQLException {
+  void transact(List<Workload.Sql> steps) {
     execute("begin");
     execute("savepoint start");
     try {
       for (Workload.Sql step : steps) {
         step.run(this);
       }
-    } catch (SQLException error) {
+    } catch (SqlError error) {
       // A stale read from a lagging replica may cause any error. Commit the reads to find out: if
       // they were stale, the commit fails with 40001; otherwise the original error is genuine.
       execute("rollback to start");
-      execute("40001".equals(error.getSQLState()) ? "rollback" : "commit");
+      execute("40001".equals(error.state()) ? "rollback" : "commit");
       throw error;
     }
     execute("commit");

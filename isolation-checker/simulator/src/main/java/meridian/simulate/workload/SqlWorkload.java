@@ -1,6 +1,5 @@
 package meridian.simulate.workload;
 
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.lower.Sql;
+import meridian.sql.syntax.SqlError;
 
 /// A workload of SQL clients. They read and write registers, which are indexed rows of a table that
 /// moves, or rows that move between homes. They delete parent rows while others add children,
@@ -38,12 +38,13 @@ public final class SqlWorkload implements Workload {
   private static final int STEPS_MAX = 10_000;
 
   /// The expected SQLSTATEs: a duplicate key and a missing parent row.
-  private static final Set<String> REFUSALS = Set.of("23505", "23506");
+  private static final Set<String> REFUSALS = Set.of("23505", "23503");
 
-  /// The expected SQLSTATEs of a schema change. It may meet a duplicate key, lose its index or its
-  /// guard (a temporary constraint, index or column) to another session, or fail to remove that
-  /// guard.
-  private static final Set<String> DEFINITION_REFUSALS = Set.of("23505", "42S12", "55006", "55000");
+  /// The expected SQLSTATEs of a schema change. It may meet a duplicate key or name, lose its index
+  /// or its guard (a temporary constraint, index or column) to another session, or fail to remove
+  /// that guard.
+  private static final Set<String> DEFINITION_REFUSALS =
+      Set.of("23505", "42710", "42P07", "42704", "55006", "55000");
 
   /// The output of CHECK TABLE for a healthy table, possibly with a crashed client's unfinished
   /// schema change.
@@ -92,9 +93,9 @@ public final class SqlWorkload implements Workload {
           "create table if not exists roamer(home text default meridian_home(), k int, alias int, v text, primary key(home, k), unique(k) using index tablespace pg_default) with (tablespace_column = 'home')",
           "create index if not exists by_alias on roamer(alias)",
           "create table if not exists ticket(id serial primary key) tablespace west",
-          "insert into tally(id) select x from system_range(1, 14) on conflict do nothing",
+          "insert into tally(id) select x from generate_series(1, 14) x on conflict do nothing",
           "insert into parent values (0, 0) on conflict do nothing",
-          "insert into guest(home, id) select 'pg_default', x from system_range(1, %d) on conflict do nothing"
+          "insert into guest(home, id) select 'pg_default', x from generate_series(1, %d) x on conflict do nothing"
               .formatted(PARENTS));
 
   private static final List<String> READS =
@@ -132,9 +133,9 @@ public final class SqlWorkload implements Workload {
           "drop index if exists one_n",
           "create unique index if not exists one_v on register(v)",
           "drop index if exists one_v",
-          "alter table register add constraint if not exists pair unique(v, k)",
+          "alter table register add constraint pair unique(v, k)",
           "alter table register drop constraint if exists pair",
-          "alter table register add constraint if not exists self foreign key(k) references register",
+          "alter table register add constraint self foreign key(k) references register",
           "alter table register drop constraint if exists self",
           "alter table register alter column v set not null",
           "alter table register alter column v drop not null",
@@ -277,8 +278,8 @@ public final class SqlWorkload implements Workload {
         incrementsBegun++;
         sql.execute("update tally set n = n + 1");
         incrementsDone++;
-      } catch (SQLException error) {
-        if (!"55000".equals(error.getSQLState())) {
+      } catch (SqlError error) {
+        if (!"55000".equals(error.state())) {
           throw error;
         }
       } finally {
@@ -374,15 +375,7 @@ public final class SqlWorkload implements Workload {
   }
 
   static Sql allowing(Set<String> refusals, String text) {
-    return sql -> {
-      try {
-        sql.execute(text);
-      } catch (SQLException error) {
-        if (!refusals.contains(error.getSQLState())) {
-          throw error;
-        }
-      }
-    };
+    return sql -> sql.attempt(text, refusals);
   }
 
   @Override

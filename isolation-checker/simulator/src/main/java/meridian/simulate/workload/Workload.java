@@ -1,6 +1,5 @@
 package meridian.simulate.workload;
 
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import meridian.model.Isolation;
@@ -65,11 +64,11 @@ public interface Workload extends WorkloadInvariants {
 
   /// A script of blocking SQL statements.
   interface Sql extends Script {
-    void run(SqlClient sql) throws SQLException;
+    void run(SqlClient sql);
 
     @Override
     default void run(RecordingTransaction tx) {
-      throw new IllegalStateException("it is run over JDBC");
+      throw new IllegalStateException("it is run in a SQL session");
     }
   }
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class DistantReadCommittedTest {
   private final SqlRegions regions = new SqlRegions();
 
   @BeforeEach
-  void createAccounts() throws SQLException {
+  void createAccounts() {
     regions.run(
         "oregon",
         "create table account(id int primary key, n int check (n >= 0))",
@@ -41,7 +41,7 @@ class DistantReadCommittedTest {
   }
 
   /// Runs a statement in Belgium while Taiwan holds the first account, and then sets it to 10.
-  private void assertWaitsForHolder(String statement, String balance) throws SQLException {
+  private void assertWaitsForHolder(String statement, String balance) {
     regions.run("taiwan", "begin", LOCK);
     regions.start("belgium", statement);
     pause(40); // the default level waits for 5 seconds
@@ -52,18 +52,18 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aStatementDoesNotTakeOverTheLockOfASerializableHolder() throws SQLException {
+  void aStatementDoesNotTakeOverTheLockOfASerializableHolder() {
     regions.run("taiwan", "set meridian.read_committed = off");
     assertWaitsForHolder(INCREMENT, "11");
   }
 
   @Test
-  void anUpdateToThePresentValueWaits() throws SQLException {
+  void anUpdateToThePresentValueWaits() {
     assertWaitsForHolder("update account set n = 0 where id = 1", "0");
   }
 
   @Test
-  void anUpdateThatFindsADuplicateWaits() throws SQLException {
+  void anUpdateThatFindsADuplicateWaits() {
     regions.run("belgium", "create unique index on account(n)");
     assertWaitsForHolder("update account set n = n + 3 where id = 1", "13");
   }
@@ -74,20 +74,20 @@ class DistantReadCommittedTest {
         INCREMENT,
         "insert into account values (1, 5), (4, 0) on conflict (id) do update set n = 5 where account.n > 0"
       })
-  void aHolderThatHasLostItsLockToTheStatementFails(String statement) throws SQLException {
+  void aHolderThatHasLostItsLockToTheStatementFails(String statement) {
     regions.run("taiwan", "begin", LOCK, "select count(*) from account");
     regions.cutOff("taiwan");
     regions.run("belgium", statement);
     regions.reconnect();
     var failed =
         assertThrows(
-            SQLException.class,
+            SqlError.class,
             () -> regions.run("taiwan", "insert into account values (3, 0)", "commit"));
-    assertEquals("40001", failed.getSQLState());
+    assertEquals("40001", failed.state());
   }
 
   @Test
-  void aDeposedLeaderDoesNotHideARow() throws SQLException {
+  void aDeposedLeaderDoesNotHideARow() {
     regions.cutOff("oregon");
     regions.run("belgium", "insert into account values (3, 0)");
     regions.start("oregon", "delete from account where id = 3 returning id");
@@ -96,27 +96,33 @@ class DistantReadCommittedTest {
     assertEquals(List.of("3"), regions.await("oregon").rows());
   }
 
-  /// Only the first statement of a batch decides how it runs.
+  /// The session chooses a lock-free attempt before it knows the trigger.
   @Test
-  void aBatchThatBeginsWithAnInsertWaitsForItsRows() throws SQLException {
-    assertWaitsForHolder(
-        "insert into account values (3, 0)"
-            + SqlRegions.BATCHED
-            + "insert into account values (1, 5) on conflict (id) do update set n = 5 where account.n > 0",
-        "5");
+  void anInsertThatGainsATriggerWaitsForItsRows() {
+    regions.run("belgium", "create table note(id int primary key)", "insert into note values (1)");
+    regions.run(
+        "oregon",
+        """
+        create function top_up() returns trigger language plpgsql as $$
+        begin
+          insert into account values (1, 5) on conflict (id) do update set n = 5 where account.n > 0;
+          return new;
+        end $$""",
+        "create trigger top_up before insert on note for each row execute function top_up()");
+    pause(3);
+    assertWaitsForHolder("insert into note values (2)", "5");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"commit", "rollback"})
-  void aPlainInsertWaitsForAnUncommittedDuplicate(String end) throws SQLException {
+  void aPlainInsertWaitsForAnUncommittedDuplicate(String end) {
     regions.run("taiwan", "begin", "insert into account values (3, 1)");
     regions.start("belgium", "insert into account values (3, 2)");
     pause(40);
     assertTrue(regions.isRunning("belgium"));
     regions.run("taiwan", end);
     if (end.equals("commit")) {
-      assertEquals(
-          "23505", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
+      assertEquals("23505", assertThrows(SqlError.class, () -> regions.await("belgium")).state());
     } else {
       regions.await("belgium");
     }
@@ -126,7 +132,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aPlainInsertWaitsForAnUncommittedDuplicateAcrossAFailover() throws SQLException {
+  void aPlainInsertWaitsForAnUncommittedDuplicateAcrossAFailover() {
     regions.run("taiwan", "begin", "insert into account values (3, 1)");
     pause(5);
     regions.cutOff("oregon");
@@ -134,12 +140,20 @@ class DistantReadCommittedTest {
     pause(30);
     assertTrue(regions.isRunning("belgium"));
     regions.run("taiwan", "commit");
+    assertEquals("23505", assertThrows(SqlError.class, () -> regions.await("belgium")).state());
+  }
+
+  @Test
+  void aChildOfTheDeletedParentFailsTheCommit() {
+    regions.run("oregon", "create table entry(id int primary key, account int references account)");
+    regions.run("belgium", "begin", "delete from account where id = 1");
+    regions.run("taiwan", "insert into entry values (1, 1)");
     assertEquals(
-        "23505", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
+        "40001", assertThrows(SqlError.class, () -> regions.run("belgium", "commit")).state());
   }
 
   /// Deletes parent 1, whose check of the children in another tablespace reads a gap (rule C30).
-  private void deleteParent(String action) throws SQLException {
+  private void deleteParent(String action) {
     regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
     regions.run(
         "belgium",
@@ -153,7 +167,7 @@ class DistantReadCommittedTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"restrict", "cascade"})
-  void aChildOfAnotherParentInTheGapCausesNoConflict(String action) throws SQLException {
+  void aChildOfAnotherParentInTheGapCausesNoConflict(String action) {
     deleteParent(action);
     regions.run("taiwan", "insert into child values (1, 2)");
     assertEquals(List.of("1"), regions.run("belgium", "select id from child where p > 0").rows());
@@ -162,25 +176,24 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aChildOfTheDeletedParentInTheGapFailsTheCommit() throws SQLException {
+  void aChildOfTheDeletedParentInTheGapFailsTheCommit() {
     assertNewChildFailsTheCommit("restrict");
   }
 
   @Test
-  void aChildThatACascadeHasMissedInTheGapFailsTheCommit() throws SQLException {
+  void aChildThatACascadeHasMissedInTheGapFailsTheCommit() {
     assertNewChildFailsTheCommit("cascade");
   }
 
-  private void assertNewChildFailsTheCommit(String action) throws SQLException {
+  private void assertNewChildFailsTheCommit(String action) {
     deleteParent(action);
     regions.run("taiwan", "insert into child values (1, 1)");
     assertEquals(
-        "40001",
-        assertThrows(SQLException.class, () -> regions.run("belgium", "commit")).getSQLState());
+        "40001", assertThrows(SqlError.class, () -> regions.run("belgium", "commit")).state());
   }
 
   /// Deletes parent 1 and then its child, which leaves a deferred check.
-  private void deleteParentBeforeChild() throws SQLException {
+  private void deleteParentBeforeChild() {
     regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
     regions.run(
         "belgium",
@@ -195,7 +208,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void theGapOfADeferredCheckAnswersNoLaterRead() throws SQLException {
+  void theGapOfADeferredCheckAnswersNoLaterRead() {
     deleteParentBeforeChild();
     regions.run("belgium", "set constraints all immediate");
     regions.run("taiwan", "insert into child values ('asia', 1, 2)");
@@ -204,7 +217,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aChildOfAnotherParentDuringADeferredCheckCausesNoConflict() throws SQLException {
+  void aChildOfAnotherParentDuringADeferredCheckCausesNoConflict() {
     deleteParentBeforeChild();
     regions.start("belgium", "commit");
     regions.run("taiwan", "insert into child values ('asia', 1, 2)");
@@ -213,17 +226,16 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aChildOfTheDeletedParentAfterADeferredCheckFailsTheCommit() throws SQLException {
+  void aChildOfTheDeletedParentAfterADeferredCheckFailsTheCommit() {
     deleteParentBeforeChild();
     regions.run("belgium", "set constraints all immediate");
     regions.run("taiwan", "insert into child values ('asia', 1, 1)");
     assertEquals(
-        "40001",
-        assertThrows(SQLException.class, () -> regions.run("belgium", "commit")).getSQLState());
+        "40001", assertThrows(SqlError.class, () -> regions.run("belgium", "commit")).state());
   }
 
   @Test
-  void aRollbackToASavepointDropsTheCheckOfAGap() throws SQLException {
+  void aRollbackToASavepointDropsTheCheckOfAGap() {
     deleteParent("restrict");
     regions.run(
         "belgium", "savepoint s", "delete from parent where id = 2", "rollback to savepoint s");
@@ -233,14 +245,14 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void anUpsertWhoseConditionFailsWaits() throws SQLException {
+  void anUpsertWhoseConditionFailsWaits() {
     assertWaitsForHolder(
         "insert into account values (1, 5) on conflict (id) do update set n = 5 where account.n > 0",
         "5");
   }
 
   @Test
-  void aStatementWithALockInAnotherShardWaits() throws SQLException {
+  void aStatementWithALockInAnotherShardWaits() {
     regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
     regions.run(
         "belgium",
@@ -257,7 +269,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void anInsertWaitsForAnUncommittedDuplicate() throws SQLException {
+  void anInsertWaitsForAnUncommittedDuplicate() {
     regions.run("taiwan", "begin", "insert into account values (3, 1)");
     regions.start(
         "belgium", "insert into account values (3, 2) on conflict do nothing returning n");
@@ -267,7 +279,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aWriterSeesThePreviousHolderOfItsAdvisoryLock() throws SQLException {
+  void aWriterSeesThePreviousHolderOfItsAdvisoryLock() {
     regions.run("oregon", "select pg_advisory_lock(7)");
     regions.start("belgium", "select pg_advisory_lock(7)", INCREMENT + " returning n");
     regions.run("oregon", INCREMENT, "select pg_advisory_unlock(7)");
@@ -275,32 +287,30 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void anUnknownOutcomeIsReportedAndNotRepeated() throws SQLException {
+  void anUnknownOutcomeIsReportedAndNotRepeated() {
     regions.start("belgium", INCREMENT);
     regions.pause(5 * ROUND_TRIP_MICROS / 4); // The first round trip takes the lock.
     regions.cutOff("belgium");
-    assertEquals(
-        "08007", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
+    assertEquals("08007", assertThrows(SqlError.class, () -> regions.await("belgium")).state());
     regions.reconnect();
     pause(25);
     assertEquals(List.of("1"), regions.run("belgium", BALANCE).rows());
   }
 
   @Test
-  void aDeadlockEnds() throws SQLException {
+  void aDeadlockEnds() {
     regions.run("taiwan", "begin", "update account set n = 10 where id = 2");
     regions.start(
         "belgium",
         "insert into account values (1, 0), (2, 0) on conflict (id) do update set n = account.n + 1");
     pause(10);
     regions.run("taiwan", "update account set n = 10 where id = 1", "commit");
-    assertEquals(
-        "40P01", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
+    assertEquals("40P01", assertThrows(SqlError.class, () -> regions.await("belgium")).state());
     assertEquals(List.of("10", "10"), regions.run("oregon", "select n from account").rows());
   }
 
   @Test
-  void aMoveOfTheTableLosesNoUpdate() throws SQLException {
+  void aMoveOfTheTableLosesNoUpdate() {
     regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
     regions.start("taiwan", Collections.nCopies(20, INCREMENT).toArray(String[]::new));
     regions.run("belgium", "alter table account set tablespace eu");
@@ -309,17 +319,17 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aLockTimeoutEndsTheWait() throws SQLException {
+  void aLockTimeoutEndsTheWait() {
     regions.run("taiwan", "begin", LOCK);
     var failed =
         assertThrows(
-            SQLException.class, () -> regions.run("belgium", "set lock_timeout = 900", INCREMENT));
-    assertEquals("55P03", failed.getSQLState());
+            SqlError.class, () -> regions.run("belgium", "set lock_timeout = 900", INCREMENT));
+    assertEquals("55P03", failed.state());
   }
 
   /// A statement that runs again in a new attempt draws another number.
   @Test
-  void aScanRunsOnceAlthoughItsRowsChange() throws SQLException {
+  void aScanRunsOnceAlthoughItsRowsChange() {
     regions.run("belgium", "create sequence runs", "create table copy(n bigint primary key)");
     String query = "select nextval('runs') from account a, account b where a.id < b.id";
     regions.run("belgium", query);
@@ -334,7 +344,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void staleRowsCauseNeitherAnErrorNorAMissedChange() throws SQLException {
+  void staleRowsCauseNeitherAnErrorNorAMissedChange() {
     List<List<String>> races =
         List.of(
             List.of("insert into account values (3, 0)", "update account set n = 4 where id = 3"),
@@ -354,7 +364,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aPartitionDuringTheCommitAppliesTheStatementOnce() throws SQLException {
+  void aPartitionDuringTheCommitAppliesTheStatementOnce() {
     int applied = 0;
     for (String isolated : List.of("belgium", "oregon")) {
       for (int quarters = 1; quarters < 12; quarters += 2) {
@@ -371,7 +381,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aDistantWriterIsNotStarved() throws SQLException {
+  void aDistantWriterIsNotStarved() {
     regions.start("oregon", Collections.nCopies(40, INCREMENT).toArray(String[]::new));
     pause(2);
     regions.run("belgium", INCREMENT);
@@ -381,7 +391,7 @@ class DistantReadCommittedTest {
   }
 
   @Test
-  void aJobThatAWorkerHasLockedIsTakenOnce() throws SQLException {
+  void aJobThatAWorkerHasLockedIsTakenOnce() {
     String take = "update account set n = 1 where id = 1 and n = 0 returning id";
     assertEquals(
         List.of("1"),

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.sql.SQLException;
 import java.util.List;
+import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class ExplicitLocksTest {
   private final SqlRegions regions = new SqlRegions();
 
   @BeforeEach
-  void createInvoices() throws SQLException {
+  void createInvoices() {
     regions.run(
         "oregon",
         "create table invoice(id int primary key, state text)",
@@ -36,7 +36,7 @@ class ExplicitLocksTest {
   }
 
   private static String stateOf(Executable statement) {
-    return assertThrows(SQLException.class, statement).getSQLState();
+    return assertThrows(SqlError.class, statement).state();
   }
 
   private void assertWaits(String region, String... statements) {
@@ -47,7 +47,7 @@ class ExplicitLocksTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"update", "no key update", "share"})
-  void aLockWaitsForAsLongAsItsRowIsHeld(String strength) throws SQLException {
+  void aLockWaitsForAsLongAsItsRowIsHeld(String strength) {
     regions.run("oregon", "begin", LOCK);
     assertWaits("belgium", "begin", "select state from invoice where id = 1 for " + strength);
     regions.run("oregon", PAY, "commit");
@@ -55,7 +55,7 @@ class ExplicitLocksTest {
   }
 
   @Test
-  void aLockWaitsForAWriter() throws SQLException {
+  void aLockWaitsForAWriter() {
     regions.run("oregon", "begin", PAY);
     assertWaits("belgium", LOCK);
     regions.run("oregon", "commit");
@@ -63,7 +63,7 @@ class ExplicitLocksTest {
   }
 
   @Test
-  void aWriterDoesNotTakeOverALock() throws SQLException {
+  void aWriterDoesNotTakeOverALock() {
     regions.run("taiwan", "begin", PAY, LOCK);
     regions.start("oregon", "begin", "update invoice set state = 'void' where id = 1", "commit");
     assertEquals("40001", stateOf(() -> regions.await("oregon")));
@@ -71,7 +71,7 @@ class ExplicitLocksTest {
   }
 
   @Test
-  void aLockThatAnEarlierReadHasOutdatedFails() throws SQLException {
+  void aLockThatAnEarlierReadHasOutdatedFails() {
     regions.run("oregon", "begin", LOCK);
     regions.run("belgium", "begin", "select state from invoice");
     assertWaits("belgium", LOCK);
@@ -80,7 +80,7 @@ class ExplicitLocksTest {
   }
 
   @Test
-  void aLockThatTheSnapshotHasOutdatedFails() throws SQLException {
+  void aLockThatTheSnapshotHasOutdatedFails() {
     regions.run("oregon", "begin", LOCK);
     assertWaits(
         "belgium",
@@ -92,18 +92,18 @@ class ExplicitLocksTest {
   }
 
   @Test
-  void aDeadlockEndsTheTransactionThatLosesItsLocks() throws SQLException {
+  void aDeadlockEndsTheTransactionThatLosesItsLocks() {
     String lockOther = "select state from invoice where id = 2 for update";
     regions.run("belgium", "begin", LOCK);
-    regions.run("oregon", "begin", lockOther);
+    regions.run("oregon", "begin", lockOther, "savepoint s");
     regions.start("belgium", lockOther);
     assertEquals("40P01", stateOf(() -> regions.run("oregon", PAY)));
     assertEquals(List.of("unpaid"), regions.await("belgium").rows());
-    assertEquals("40001", stateOf(() -> regions.run("oregon", "commit")));
+    assertEquals("40001", stateOf(() -> regions.run("oregon", "rollback to s", "commit")));
   }
 
   @Test
-  void aLockBehindALargeViewWaits() throws SQLException {
+  void aLockBehindALargeViewWaits() {
     regions.run(
         "oregon",
         "insert into invoice select n, 'unpaid' from generate_series(3, 1200) s(n)",
@@ -118,30 +118,48 @@ class ExplicitLocksTest {
     assertEquals(List.of("paid"), regions.await("belgium").rows());
   }
 
-  @Test
-  void aLockThatCannotBeTakenIsRefused() throws SQLException {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select state from first_invoice for update",
+        "select state from (select * from (select * from invoice order by id limit 1) a) b for update",
+        "set reads session; " + LOCK,
+        "begin; declare c cursor for " + LOCK + "; fetch all from c"
+      })
+  void aLockWaitsWhereverItStands(String script) {
     regions.run(
         "oregon",
         "create view first_invoice as select * from invoice order by id limit 1",
+        "begin",
+        PAY);
+    assertWaits("belgium", script.split("; "));
+    assertEquals(
+        List.of("unpaid"),
+        regions.run("taiwan", "select state from invoice where id = 2 for update nowait").rows());
+    regions.run("oregon", "commit");
+    assertEquals(List.of("paid"), regions.await("belgium").rows());
+  }
+
+  @Test
+  void aLockThatCannotBeTakenIsRefused() {
+    regions.run(
+        "oregon",
         "create view states as select distinct state from invoice",
         "create view both_halves as select * from invoice union all select * from invoice");
     for (String query :
         List.of(
-            "select * from first_invoice for update",
             "select * from states for update",
             "select * from both_halves for update",
             "select * from (select state, count(*) from invoice group by state) s for update",
-            "select * from (select * from (select * from invoice limit 1) a) b for update",
             "select * from invoice a, invoice b for update of a for update of b skip locked",
             "create table copied as select * from invoice for update")) {
       assertEquals("0A000", stateOf(() -> regions.run("oregon", query)), query);
     }
     regions.run("oregon", "select * from invoice i join states using (state) for update of i");
-    assertEquals("0A000", stateOf(() -> regions.run("oregon", "set reads session", LOCK)));
   }
 
   @Test
-  void tooManyLocksAreRefused() throws SQLException {
+  void tooManyLocksAreRefused() {
     regions.run(
         "oregon",
         "create table wide(k text primary key)",
@@ -167,8 +185,7 @@ class ExplicitLocksTest {
           before | update room set seats = seats where id = new.room                | 1
           before | perform count(*) from booking; perform pg_advisory_xact_lock(1)  | 1
           """)
-  void aTriggerSeesTheEarlierHolderOfItsLock(String timing, String lock, int tooMany)
-      throws SQLException {
+  void aTriggerSeesTheEarlierHolderOfItsLock(String timing, String lock, int tooMany) {
     regions.run(
         "oregon",
         "create table room(id int primary key, seats int)",
@@ -196,7 +213,7 @@ class ExplicitLocksTest {
   }
 
   @Test
-  void aFunctionDoesNotFailOnWhatTheEarlierHolderHasDeleted() throws SQLException {
+  void aFunctionDoesNotFailOnWhatTheEarlierHolderHasDeleted() {
     createBooking();
     regions.run("oregon", "select book(1)", "begin", LOCK, "delete from booking");
     assertWaits("belgium", "select book(2)");
@@ -206,7 +223,7 @@ class ExplicitLocksTest {
   }
 
   @Test
-  void aFunctionThatHasLostItsLockDoesNotCommit() throws SQLException {
+  void aFunctionThatHasLostItsLockDoesNotCommit() {
     createBooking();
     regions.run("taiwan", "begin", "select book(1)");
     regions.cutOff("taiwan");
@@ -215,7 +232,7 @@ class ExplicitLocksTest {
     assertEquals("40001", stateOf(() -> regions.run("taiwan", "commit")));
   }
 
-  private void createBooking() throws SQLException {
+  private void createBooking() {
     regions.run(
         "oregon",
         "create table booking(id int primary key)",

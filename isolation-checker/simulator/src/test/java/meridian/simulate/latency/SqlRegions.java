@@ -2,10 +2,6 @@ package meridian.simulate.latency;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +11,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.assembly.NodeAssembly;
-import meridian.client.Database;
-import meridian.client.Meridian;
-import meridian.client.Options;
-import meridian.jdbc.MeridianDriver;
 import meridian.latency.LatencyPlan;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -46,9 +38,9 @@ import meridian.simulate.kernel.SimDisk;
 import meridian.simulate.kernel.SimNetwork;
 import meridian.simulate.kernel.Trace;
 import meridian.simulate.kernel.World;
-import meridian.sql.SqlSession;
+import meridian.simulate.workload.SimulatedSql;
 import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.coordination.SharedSequences;
+import meridian.sql.syntax.SqlError;
 import meridian.txn.ClientMessage;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
@@ -65,9 +57,6 @@ final class SqlRegions {
           "create tablespace eu with (regions = 'belgium')",
           "create tablespace asia with (regions = 'taiwan')",
           "create tablespace wide with (regions = 'belgium, oregon, taiwan', survive = 'region')");
-
-  /// Separates the statements of one batch.
-  static final String BATCHED = " & ";
 
   static final long ROUND_TRIP_MICROS = 200_000;
   private static final long SECONDS = 1_000_000;
@@ -181,7 +170,7 @@ final class SqlRegions {
   }
 
   /// Runs statements on a region's connection.
-  Cost run(String region, String... statements) throws SQLException {
+  Cost run(String region, String... statements) {
     start(region, statements);
     return await(region);
   }
@@ -198,7 +187,7 @@ final class SqlRegions {
     return application.cost.isEmpty() && application.failure.isEmpty();
   }
 
-  Cost await(String region) throws SQLException {
+  Cost await(String region) {
     Application application = applications.get(NAMES.indexOf(region));
     long limit = world.nowMicros() + 120 * SECONDS;
     while (isRunning(region)) {
@@ -215,10 +204,10 @@ final class SqlRegions {
     private final Session session;
     private final NodeId coordinator;
     private final ApplicationThread thread;
-    private Optional<Connection> connection = Optional.empty();
+    private Optional<SimulatedSql> connection = Optional.empty();
     private List<String> next = List.of();
     private Optional<Cost> cost = Optional.empty();
-    private Optional<SQLException> failure = Optional.empty();
+    private Optional<SqlError> failure = Optional.empty();
 
     Application(Session session, NodeId coordinator) {
       this.session = session;
@@ -242,46 +231,24 @@ final class SqlRegions {
     }
 
     private void execute(List<String> statements) {
-      try (Statement statement = connection().createStatement()) {
-        SqlSession sql = connection().unwrap(SqlSession.class);
-        long startMicros = world.nowMicros();
-        long before = sql.wideAreaRoundTrips();
-        var rows = new ArrayList<String>();
-        // A gateway does the same for this level.
-        boolean isSerializable = statements.getFirst().endsWith("serializable");
-        sql.locking().requestStrongerLevel(isSerializable);
-        sql.setReadOnly(isSerializable);
+      if (connection.isEmpty()) {
+        connection = Optional.of(new SimulatedSql(thread, world::nowMicros));
+        // A replay would hide the conflicts that these tests look for.
+        connection.get().execute("set meridian.replay = off");
+      }
+      SimulatedSql sql = connection.get();
+      long startMicros = world.nowMicros();
+      long before = sql.session().wideAreaRoundTrips();
+      var rows = new ArrayList<String>();
+      try {
         for (String text : statements) {
-          if (text.contains(BATCHED)) {
-            for (String part : text.split(BATCHED, -1)) {
-              statement.addBatch(part);
-            }
-            statement.executeBatch();
-          } else if (statement.execute(text)) {
-            for (ResultSet result = statement.getResultSet(); result.next(); ) {
-              rows.add(result.getString(1));
-            }
-          }
+          sql.execute(text).forEach(row -> rows.add(row.getFirst()));
         }
         long elapsed = Math.round((double) (world.nowMicros() - startMicros) / ROUND_TRIP_MICROS);
-        cost = Optional.of(new Cost(elapsed, sql.wideAreaRoundTrips() - before, rows));
-      } catch (SQLException failed) {
+        cost = Optional.of(new Cost(elapsed, sql.session().wideAreaRoundTrips() - before, rows));
+      } catch (SqlError failed) {
         failure = Optional.of(failed);
       }
-    }
-
-    private Connection connection() throws SQLException {
-      if (connection.isEmpty()) {
-        Database database = Meridian.over(thread, Options.defaults());
-        connection = Optional.of(MeridianDriver.connect(database));
-        connection
-            .get()
-            .unwrap(SqlSession.class)
-            .engine()
-            .sequences()
-            .share(new SharedSequences(() -> 1_000 * world.nowMicros()));
-      }
-      return connection.get();
     }
 
     @Override

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +57,7 @@ class SqlRoundTripsTest {
   private int used;
 
   @BeforeEach
-  void createShop() throws SQLException {
+  void createShop() {
     regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
     regions.run(
         "oregon",
@@ -65,14 +65,13 @@ class SqlRoundTripsTest {
         "create table users(id int primary key, email text unique, name text, spent int)",
         "create table orders(id int primary key, buyer int references users, product int references products)",
         "create table events(id uuid primary key default gen_random_uuid(), note text)",
-        "insert into products select x, 'product' from system_range(1, 400)",
-        "insert into users select x, 'user' || x, 'name', 0 from system_range(1, 400)",
-        "insert into orders select x, x, x from system_range(1, 400)");
+        "insert into products select x, 'product' from generate_series(1, 400) x",
+        "insert into users select x, 'user' || x, 'name', 0 from generate_series(1, 400) x",
+        "insert into orders select x, x, x from generate_series(1, 400) x");
   }
 
   /// Runs an operation until the session has its definitions, and returns the last cost.
-  private long trips(String region, boolean isReadCommitted, Operation operation)
-      throws SQLException {
+  private long trips(String region, boolean isReadCommitted, Operation operation) {
     regions.run(region, "set meridian.read_committed = " + (isReadCommitted ? "on" : "off"));
     var costs = new ArrayList<SqlRegions.Cost>();
     while (costs.size() < 3) {
@@ -90,7 +89,7 @@ class SqlRoundTripsTest {
     return cost.elapsed();
   }
 
-  private void place(String tablespace) throws SQLException {
+  private void place(String tablespace) {
     regions.run("oregon", "alter table products set (replicated = true)");
     for (String table : List.of("users", "orders", "events")) {
       regions.run("oregon", "alter table %s set tablespace %s".formatted(table, tablespace));
@@ -98,7 +97,7 @@ class SqlRoundTripsTest {
   }
 
   /// Returns the counts of each operation, at the default level and at READ COMMITTED.
-  private List<String> column(String region) throws SQLException {
+  private List<String> column(String region) {
     var counts = new ArrayList<String>();
     for (Operation operation : OPERATIONS) {
       counts.add(trips(region, false, operation) + "/" + trips(region, true, operation));
@@ -107,7 +106,7 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void theManualHasTheMeasuredCounts() throws SQLException, IOException {
+  void theManualHasTheMeasuredCounts() throws IOException {
     var columns = new ArrayList<>(List.of(column("oregon"), column("belgium")));
     place("eu");
     columns.add(column("belgium"));
@@ -126,7 +125,7 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void aRegionThatIsCutOffKeepsItsTablesAndTheReplicatedOnes() throws SQLException {
+  void aRegionThatIsCutOffKeepsItsTablesAndTheReplicatedOnes() {
     place("eu");
     List<String> none = Collections.nCopies(OPERATIONS.size(), "0/0");
     assertEquals(none, column("belgium"));
@@ -137,14 +136,13 @@ class SqlRoundTripsTest {
       regions.run("belgium", "set meridian.read_committed = " + level);
       var orphan =
           assertThrows(
-              SQLException.class,
-              () -> regions.run("belgium", "insert into orders values (0, 1, 0)"));
-      assertEquals("23506", orphan.getSQLState());
+              SqlError.class, () -> regions.run("belgium", "insert into orders values (0, 1, 0)"));
+      assertEquals("23503", orphan.state());
     }
   }
 
   @Test
-  void aDistantWriterWaitsForTheHolderOfItsRow() throws SQLException {
+  void aDistantWriterWaitsForTheHolderOfItsRow() {
     String increment = UPDATE.replace("#", "1");
     regions.run("belgium", "set meridian.read_committed = on", increment);
     regions.run(
@@ -165,7 +163,7 @@ class SqlRoundTripsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"oregon", "taiwan"}) // a deposed leader, and a follower
-  void aQueryMissesNoCommit(String isolated) throws SQLException {
+  void aQueryMissesNoCommit(String isolated) {
     String query = "select sum(spent) from users where email in ('user1', 'user2')";
     regions.run(isolated, "set meridian.read_committed = on", UPDATE.replace("#", "1"), query);
     regions.cutOff(isolated);
@@ -178,7 +176,7 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void aTransactionThatIsRolledBackHasReadOneSnapshot() throws SQLException {
+  void aTransactionThatIsRolledBackHasReadOneSnapshot() {
     String both = "update users set spent = spent + 1 where id in (1, 2)";
     String spent = "select spent from users where id = ";
     regions.run("oregon", both);
@@ -189,7 +187,7 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void aSnapshotMissesNoCommitAfterTheClocksHaveJumped() throws SQLException {
+  void aSnapshotMissesNoCommitAfterTheClocksHaveJumped() {
     String query = "select spent from users where id = 1";
     regions.pause(10 * SqlRegions.ROUND_TRIP_MICROS);
     regions.run("taiwan", query);
@@ -203,7 +201,7 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void aLockWithinAFunctionWaitsAsLongAsItIsHeld() throws SQLException {
+  void aLockWithinAFunctionWaitsAsLongAsItIsHeld() {
     regions.run(
         "belgium",
         """
@@ -227,7 +225,7 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void anIdleSequenceNoticesARestartThatItsNearestReplicaLacks() throws SQLException {
+  void anIdleSequenceNoticesARestartThatItsNearestReplicaLacks() {
     String next = "select nextval('invoices')";
     regions.run("taiwan", "create sequence invoices", next);
     regions.pause(3 * SqlRegions.ROUND_TRIP_MICROS);
@@ -243,7 +241,7 @@ class SqlRoundTripsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"off", "on"})
-  void anInsertWithAnIdleSequenceTakesOneRoundTrip(String isReadCommitted) throws SQLException {
+  void anInsertWithAnIdleSequenceTakesOneRoundTrip(String isReadCommitted) {
     String insert = "insert into invoices default values returning id";
     regions.run("oregon", "create table invoices(id serial primary key, n int)");
     var ids = new ArrayList<Integer>();
@@ -263,7 +261,7 @@ class SqlRoundTripsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anIdleInsertNoticesWhatItsNearestReplicaLacks(boolean isRestart) throws SQLException {
+  void anIdleInsertNoticesWhatItsNearestReplicaLacks(boolean isRestart) {
     String insert = "insert into invoices values (nextval('numbers')) returning id";
     regions.run("taiwan", "create sequence numbers", "create table invoices(id int)", insert);
     regions.run("oregon", isRestart ? "select 1" : insert);
@@ -281,21 +279,20 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void anIdleInsertThatFailsUsesUpItsValue() throws SQLException {
+  void anIdleInsertThatFailsUsesUpItsValue() {
     String insert = "insert into invoices default values returning id";
     regions.run("oregon", "create table invoices(id serial primary key)");
     regions.run("taiwan", insert);
     regions.run("oregon", insert, "insert into invoices values (33)");
     regions.pause(IDLE_MICROS);
     assertEquals(
-        "23505",
-        assertThrows(SQLException.class, () -> regions.run("taiwan", insert)).getSQLState());
+        "23505", assertThrows(SqlError.class, () -> regions.run("taiwan", insert)).state());
     regions.pause(IDLE_MICROS);
     assertEquals(List.of("34"), regions.run("taiwan", insert).rows());
   }
 
   @Test
-  void currvalShowsNoValueThatAnIdleInsertHasFailedToReserve() throws SQLException {
+  void currvalShowsNoValueThatAnIdleInsertHasFailedToReserve() {
     String insert = "insert into invoices default values returning id";
     regions.run(
         "oregon",
@@ -305,16 +302,16 @@ class SqlRoundTripsTest {
     regions.run("oregon", insert);
     regions.pause(IDLE_MICROS);
     regions.cutOff("taiwan");
-    assertThrows(SQLException.class, () -> regions.run("taiwan", insert));
+    assertThrows(SqlError.class, () -> regions.run("taiwan", insert));
     regions.reconnect();
     regions.pause(25 * SqlRegions.ROUND_TRIP_MICROS);
     for (String call : List.of("currval('numbers')", "lastval()")) {
-      assertThrows(SQLException.class, () -> regions.run("taiwan", "select " + call), call);
+      assertThrows(SqlError.class, () -> regions.run("taiwan", "select " + call), call);
     }
   }
 
   @Test
-  void explainAnalyzeNamesTheCauses() throws SQLException {
+  void explainAnalyzeNamesTheCauses() {
     regions.run(
         "taiwan", "select * from users where id = 400", "select * from orders where id = 1");
     assertEquals(
@@ -336,7 +333,7 @@ class SqlRoundTripsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"off", "on"})
-  void explainAnalyzeCountsWhatTheStatementTakesAlone(String level) throws SQLException {
+  void explainAnalyzeCountsWhatTheStatementTakesAlone(String level) {
     for (Operation operation : OPERATIONS) {
       if (operation.statements().length == 1) {
         long alone = trips("taiwan", level.equals("on"), operation);
@@ -347,13 +344,7 @@ class SqlRoundTripsTest {
     }
   }
 
-  private String explained(String statement) throws SQLException {
-    return regions
-        .run("taiwan", "explain analyze " + statement)
-        .rows()
-        .getFirst()
-        .lines()
-        .toList()
-        .getLast();
+  private String explained(String statement) {
+    return regions.run("taiwan", "explain analyze " + statement).rows().getLast();
   }
 }

@@ -1,6 +1,5 @@
 package meridian.sql.stats;
 
-import java.util.concurrent.Executor;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.client.Database;
@@ -49,7 +49,8 @@ public final class Statistics {
     final Map<Long, Cached> tables = new ConcurrentHashMap<>();
     final Set<Long> refreshing = ConcurrentHashMap.newKeySet();
     final Semaphore scans = new Semaphore(1);
-    volatile Executor background = task -> Thread.ofPlatform().daemon().name("meridian-analyze").start(task);
+    volatile Executor background =
+        task -> Thread.ofPlatform().daemon().name("meridian-analyze").start(task);
 
     /// Grows when earlier plans may be poor.
     final AtomicLong version = new AtomicLong();
@@ -156,17 +157,18 @@ public final class Statistics {
   private void refresh(TableKeys keys) {
     long table = keys.table();
     if (cache.refreshing.add(table)) {
-      cache.background.execute(() -> {
-                cache.scans.acquireUninterruptibly();
-                try {
-                  analyze(kv.newSession(), keys, BACKGROUND_ROWS_MAX, BACKGROUND_BYTES_MAX);
-                } catch (MeridianException failed) {
-                  // The next attempt follows when the cached statistics expire.
-                } finally {
-                  cache.scans.release();
-                  cache.refreshing.remove(table);
-                }
-              });
+      cache.background.execute(
+          () -> {
+            cache.scans.acquireUninterruptibly();
+            try {
+              analyze(kv.newSession(), keys, BACKGROUND_ROWS_MAX, BACKGROUND_BYTES_MAX);
+            } catch (MeridianException failed) {
+              // The next attempt follows when the cached statistics expire.
+            } finally {
+              cache.scans.release();
+              cache.refreshing.remove(table);
+            }
+          });
     }
   }
 

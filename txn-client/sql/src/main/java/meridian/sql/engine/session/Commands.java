@@ -1,6 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.syntax.Control;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import meridian.sql.engine.eval.Slots;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
@@ -150,7 +150,8 @@ final class Commands {
   private StatementResult run(Statement utility, Portal portal) {
     // At READ COMMITTED, the gaps that conceal a check would otherwise answer later reads, and any
     // change in them would fail the commit.
-    var host = new Steps(transactions, environment, portal, utility instanceof Control.SetConstraints);
+    var host =
+        new Steps(transactions, environment, portal, utility instanceof Control.SetConstraints);
     StatementResult result =
         new LargeChanges(environment, transactions, portal)
             .utility(utility, () -> Utilities.run(utility, host));
@@ -239,7 +240,8 @@ final class Commands {
   /// Runs each part of a utility statement in the open transaction, or else in one of its own.
   ///
   /// @param locksRows whether the parts are isolated like changes of rows
-  private record Steps(Transactions transactions, Environment environment, Portal portal, boolean locksRows)
+  private record Steps(
+      Transactions transactions, Environment environment, Portal portal, boolean locksRows)
       implements Utilities.Host {
     @Override
     public boolean isInTransaction() {
