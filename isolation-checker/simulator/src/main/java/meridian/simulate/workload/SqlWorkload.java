@@ -15,7 +15,6 @@ import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
-import meridian.sql.lower.Sql;
 import meridian.sql.syntax.SqlError;
 
 /// A workload of SQL clients. They read and write registers, which are indexed rows of a table that
