@@ -118,7 +118,13 @@ class WarehouseQueriesTest {
         rowsRead.get() > 0
             && rowsRead.get() <= query.rowsMax()
             && megabytes <= query.megabytesMax(),
-        query + ": " + rowsRead + " rows, " + megabytes + " MB");
+        query
+            + ": "
+            + rowsRead
+            + " rows, "
+            + megabytes
+            + " MB\n"
+            + Local.rows(client, "explain " + query.sql()).replace(';', '\n'));
   }
 
   @Test

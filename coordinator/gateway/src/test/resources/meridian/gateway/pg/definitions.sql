@@ -141,7 +141,7 @@ comment on extension "uuid-ossp" is 'x'
 create table ids(id uuid default public.uuid_generate_v4() primary key)
 insert into ids values (default), (default), (uuid_generate_v4())
 drop extension if exists hstore
-create extension hstore
+create extension hstore -- refused
 -- Constraints and renames
 create table k1(d int constraint fk references t, interval int, rownum int, unique (interval, rownum), check (d < rownum))
 create unlogged table k2(d int constraint fk references t match simple not deferrable, s text collate "C") with (fillfactor = 90)

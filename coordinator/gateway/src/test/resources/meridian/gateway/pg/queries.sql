@@ -311,3 +311,5 @@ select exp(1000::float8)
 select to_char(-34338492.2, '9.999EEEE'), to_char(0.00, '9.9EEEE'), to_char(100, 'FM999.'), to_char(100, '999.')
 select count(*) between 800 and 1200 from generate_series(1, 1000) a, generate_series(1, 2) b where random() < 0.5
 select * from (select 1 a, 2 b) n, lateral (values (n.*, 3)) v
+with recursive r(n) as (select 1 union all select max(s.n) + 1 from (select * from r) s having max(s.n) < 3) select * from r
+with recursive r(n) as (select 1 union all select max(n) + 1 from r having max(n) < 3) select * from r

@@ -1,5 +1,6 @@
 package meridian.sql.engine;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -9,6 +10,7 @@ import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.NamedQuery;
@@ -16,6 +18,7 @@ import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.ObjectNameType;
 
 /// What a statement reads and calls, at any depth.
@@ -30,16 +33,22 @@ final class Dependencies {
   /// Whether it relies on definitions that the stamps of its tables do not cover.
   boolean readsCatalog;
 
-  boolean callsVolatileRoutine;
+  /// Its outermost queries, and those in WITH.
+  final List<Relation> roots = new ArrayList<>();
+
+  /// Whether a LIMIT may stop a scan.
+  boolean endsEarly;
 
   /// Whether it may change anything, apart from locking rows.
   boolean hasEffects;
 
   boolean locksRows;
 
+  private final Set<Overload> routines = new LinkedHashSet<>();
   private final Set<NamedQuery> visited = new HashSet<>();
 
   Dependencies(Command command) {
+    command.forEach(roots::add);
     command.forEach(this::add);
     for (Change change : command.allChanges()) {
       hasEffects = true;
@@ -48,6 +57,23 @@ final class Dependencies {
       rules.checks().forEach(check -> add(check.condition()));
       rules.generated().values().forEach(this::add);
     }
+  }
+
+  /// Whether it calls a volatile function of the user, directly or through stable ones.
+  boolean callsVolatileRoutine(Context context) {
+    var seen = new HashSet<List<String>>();
+    for (var pending = new ArrayDeque<>(routines); !pending.isEmpty(); ) {
+      Overload function = pending.removeFirst();
+      if (function.body() instanceof Body.UserDefined body) {
+        if (function.volatility() == Overload.Volatility.VOLATILE) {
+          return true;
+        }
+        body.calledNames().stream()
+            .filter(seen::add)
+            .forEach(name -> pending.addAll(((StorageContext) context).catalog().functions(name)));
+      }
+    }
+    return false;
   }
 
   private void add(Relation relation) {
@@ -61,7 +87,11 @@ final class Dependencies {
         }
       }
       case Relation.Lock _ -> locksRows = true;
-      case Relation.Shared(_, var query) when visited.add(query) -> add(query.rows());
+      case Relation.Shared(_, var query) when visited.add(query) -> {
+        roots.add(query.rows());
+        add(query.rows());
+      }
+      case Relation.Limit limit -> endsEarly |= !(limit.input() instanceof Relation.Sort);
       default -> {}
     }
     relation.forEach(this::add, this::add);
@@ -78,7 +108,9 @@ final class Dependencies {
       boolean isRoutine = function.body() instanceof Body.UserDefined;
       boolean isVolatile = function.volatility() == Overload.Volatility.VOLATILE;
       readsCatalog |= isRoutine;
-      callsVolatileRoutine |= isRoutine && isVolatile;
+      if (isRoutine) {
+        routines.add(function);
+      }
       hasEffects |= isVolatile && (isRoutine || !HARMLESS.contains(function.name()));
     }
     scalar.operands().forEach(this::add);

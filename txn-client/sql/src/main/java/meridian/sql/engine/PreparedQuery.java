@@ -15,6 +15,7 @@ import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.exec.Compiler;
 import meridian.sql.engine.exec.RowCounts;
 import meridian.sql.engine.explain.PlanText;
+import meridian.sql.engine.plan.Estimates;
 import meridian.sql.engine.plan.Planner;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.StorageContext;
@@ -45,6 +46,9 @@ public final class PreparedQuery {
   private final Dependencies dependencies;
   private final boolean readsCatalog;
   private final boolean isOneRequest;
+  private final boolean callsVolatileRoutine;
+  private final long largestTable;
+  private final double expectedKeys;
   private final CommandOperator operator;
 
   /// Plans and compiles a statement.
@@ -68,13 +72,20 @@ public final class PreparedQuery {
           .forEach(table -> table.prepareForPlans(stored));
     }
     this.plan = Planner.plan(bound.command(), context);
-    List<Relation.Scan> scans = new Dependencies(plan).scans;
+    var planned = new Dependencies(plan);
+    List<Relation.Scan> scans = planned.scans;
+    this.largestTable =
+        planned.tables.stream().mapToLong(KeyValueTable::countedRows).max().orElse(0);
+    this.expectedKeys =
+        planned.endsEarly ? 0 : planned.roots.stream().mapToDouble(Estimates::work).sum();
+    this.callsVolatileRoutine =
+        !plan.allChanges().isEmpty() && dependencies.callsVolatileRoutine(context);
     this.isOneRequest =
         !readsCatalog
             && scans.size() <= 1
             && scans.stream()
                 .allMatch(scan -> scan.access().index().equals(scan.table().indexes().getFirst()));
-    this.operator = new CommandOperator(plan, dependencies.callsVolatileRoutine, new Compiler());
+    this.operator = new CommandOperator(plan, callsVolatileRoutine, new Compiler());
   }
 
   /// @param parameterTypes the types that the client declares; `unknown` leaves one open
@@ -167,7 +178,7 @@ public final class PreparedQuery {
   /// Whether it only inserts rows that it computes itself, so that it needs no stored row's lock.
   public boolean isPlainInsert() {
     return runs()
-        && !dependencies.callsVolatileRoutine
+        && !callsVolatileRoutine
         && dependencies.scans.isEmpty()
         && plan.changes().isEmpty()
         && plan.main() instanceof Command.Write(var change, _)
@@ -180,20 +191,10 @@ public final class PreparedQuery {
     return explain.map(Statement.Explain::analyzes).orElse(true);
   }
 
-  /// Returns the size of the largest table that it will read in full, as far as that is known.
-  public long rowsOfLargestScan() {
-    return runs() && plan.main() instanceof Command.Query query ? largestScan(query.rows()) : 0;
-  }
-
-  private static long largestScan(Relation plan) {
-    if (plan instanceof Relation.Scan(KeyValueTable table, _, _, var access)) {
-      return access.isWhole() && !access.index().isPartial() ? table.countedRows() : 0;
-    }
-    long[] most = {0};
-    if (!(plan instanceof Relation.Limit limit) || limit.input() instanceof Relation.Sort) {
-      plan.forEach(input -> most[0] = Math.max(most[0], largestScan(input)), _ -> {});
-    }
-    return most[0];
+  /// Returns how many keys it will probably read. It is 0 unless the statistics show a table that
+  /// has more than `floor` rows, and no LIMIT ends its scans early.
+  public double expectedKeys(long floor) {
+    return runs() && largestTable > floor ? expectedKeys : 0;
   }
 
   /// Whether one request probably reads all that it needs.
@@ -258,7 +259,7 @@ public final class PreparedQuery {
     Optional<RowCounts> counts = how.analyzes() ? Optional.of(new RowCounts()) : Optional.empty();
     counts.ifPresent(
         all ->
-            new CommandOperator(plan, dependencies.callsVolatileRoutine, new Compiler(all))
+            new CommandOperator(plan, callsVolatileRoutine, new Compiler(all))
                 .run(parameters, _ -> List.of(), context, memory)
                 .rows()
                 .forEach(_ -> {}));

@@ -122,7 +122,10 @@ record Calls(ScalarBinder scalars) {
   private List<Candidate> candidates(List<String> name, Arguments arguments) {
     Binder binder = scalars.binder();
     List<Overload> builtIn =
-        binder.mayBeBuiltIn(name) ? FunctionTable.namedInPostgres(name.getLast()) : List.of();
+        // The function of uuid-ossp is in whichever schema the extension was created in.
+        name.getLast().equals("uuid_generate_v4") || binder.mayBeBuiltIn(name)
+            ? FunctionTable.namedInPostgres(name.getLast())
+            : List.of();
     // A catalog also implements the built-in functions that need its names, such as `lastval`.
     Map<Boolean, List<Overload>> byUser =
         binder.catalog.functions(name).stream()

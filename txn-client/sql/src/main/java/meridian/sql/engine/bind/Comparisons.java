@@ -47,7 +47,7 @@ record Comparisons(ScalarBinder scalars) {
     if (left instanceof Expr.Row
         && right instanceof Expr.Subquery query
         && query.keyword().isEmpty()) {
-      Relation rows = scalars.rows(query);
+      Relation rows = scalars.compared(query);
       return new Scalar.Subquery(
           Scalar.Subquery.Use.SINGLE, rows, withColumns(name, left, rows), BOOL);
     }
@@ -213,7 +213,7 @@ record Comparisons(ScalarBinder scalars) {
           scalars.bind(quantified.operand()),
           scalars.bind(quantified.set()));
     }
-    Relation rows = scalars.rows(query);
+    Relation rows = scalars.compared(query);
     Scalar test = withColumns(quantified.operator(), quantified.operand(), rows);
     Scalar any =
         new Scalar.Subquery(

@@ -98,7 +98,9 @@ record FromBinder(Binder binder, Scope scope) {
     Optional<WithQuery> query =
         name.size() == 1 ? scope.withQuery(name.getFirst()) : Optional.empty();
     if (query.isPresent()) {
-      return named(query.get().use(), name.getFirst(), written.alias());
+      Result use = query.get().use();
+      scope.level().isRecursive |= use.rows() instanceof Relation.PreviousRound;
+      return named(use, name.getFirst(), written.alias());
     }
     binder.observer.relation(written);
     Optional<View> view = binder.catalog.view(name);

@@ -8,6 +8,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Definition;
@@ -27,12 +28,16 @@ final class Grouping {
   private final List<List<Integer>> sets = new ArrayList<>();
   private final Column setNumber;
 
+  /// The keys with set-returning calls, which are expanded before the rows are grouped.
+  private final Projection expanded;
+
   /// The column for each key, and the value for each call of GROUPING.
   private final Map<Scalar, Scalar> replacements = new HashMap<>();
 
   /// @param groupingSets the keys of each set; without GROUP BY, one empty set
   Grouping(Binder binder, Scope scope, List<List<Scalar>> groupingSets) {
     this.scope = scope;
+    this.expanded = new Projection(binder, UnaryOperator.identity());
     this.setNumber = binder.newColumn(INT4, NO_MODIFIER);
     var values = new ArrayList<Scalar>();
     for (List<Scalar> set : groupingSets) {
@@ -45,7 +50,9 @@ final class Grouping {
               value instanceof Column column && scope.level().inputs.get(column.id())
                   ? column
                   : binder.newColumn(value);
-          keys.add(new Definition(key, value));
+          keys.add(
+              new Definition(
+                  key, value.contains(Scalars::returnsSet) ? expanded.addKey(value) : value));
           replacements.put(value, key);
         }
       }
@@ -64,9 +71,6 @@ final class Grouping {
     }
     if (scope.level().hasWindowCallIn(columns)) {
       throw SqlState.WINDOWING_ERROR.error("window functions are not allowed in GROUP BY");
-    }
-    if (key.contains(Scalars::returnsSet)) {
-      throw SqlError.unsupported("a set-returning function in GROUP BY", "move it to FROM");
     }
   }
 
@@ -138,7 +142,7 @@ final class Grouping {
   /// Groups the rows. All expressions must have been rewritten.
   Relation over(Relation input) {
     return new Relation.Aggregate(
-        input,
+        expanded.isEmpty() ? input : expanded.beside(input),
         List.copyOf(keys),
         List.copyOf(sets),
         setNumber,

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Aggregation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
@@ -28,7 +29,10 @@ final class Level {
   final Map<String, Expr.Window> namedWindows = new LinkedHashMap<>();
 
   /// The subqueries by their text, so that one in the select list can match one in GROUP BY.
-  final Map<String, Scalar> subqueries = new HashMap<>();
+  final Map<String, Relation> subqueries = new HashMap<>();
+
+  /// Whether its own FROM names the recursive query that it is part of.
+  boolean isRecursive;
 
   /// Adds a call to a list, unless an equal one is there, and returns the column of its result.
   static Column add(List<Aggregation> calls, Aggregation call) {

@@ -69,7 +69,20 @@ final class Projection {
         + (Scalars.returnsSet(value) ? 1 : 0);
   }
 
-  Relation over(Relation input) {
+  /// Whether it has no columns.
+  boolean isEmpty() {
+    return definitions.isEmpty();
+  }
+
+  /// Like [#over], but the rows keep the columns of the input.
+  Relation beside(Relation input) {
+    Relation.Project own = over(input);
+    return new Relation.Project(
+        own.input(),
+        Relation.concat(input.columns().stream().map(Definition::of).toList(), own.definitions()));
+  }
+
+  Relation.Project over(Relation input) {
     Relation rows = input;
     for (List<Definition> calls : sets) {
       rows = new Relation.Expand(rows, calls, Optional.empty());

@@ -210,15 +210,24 @@ record ScalarBinder(Binder binder, Scope scope) {
 
   private Scalar subquery(Expr.Subquery subquery) {
     boolean isShared = scope.clause().allowsAggregates() || scope.clause() == Clause.GROUP_BY;
-    Scalar earlier = scope.level().subqueries.get(subquery.text());
-    if (isShared && earlier != null) {
+    return use(subquery.keyword(), isShared ? shared(subquery) : rows(subquery));
+  }
+
+  /// Binds the subquery of a comparison. In HAVING it can become a join, and needs its own columns.
+  Relation compared(Expr.Subquery subquery) {
+    return scope.clause() == Clause.OUTPUT || scope.clause() == Clause.GROUP_BY
+        ? shared(subquery)
+        : rows(subquery);
+  }
+
+  /// Gives equal texts the same rows, so that an output can match a key of GROUP BY or ORDER BY.
+  private Relation shared(Expr.Subquery subquery) {
+    Relation earlier = scope.level().subqueries.get(subquery.text());
+    if (earlier != null && binder.observer.equals(Observer.NONE)) {
       return earlier;
     }
-    Scalar bound = use(subquery.keyword(), rows(subquery));
-    if (isShared) {
-      scope.level().subqueries.put(subquery.text(), bound);
-    }
-    return bound;
+    Relation bound = rows(subquery); // An observer must see each occurrence.
+    return scope.level().subqueries.computeIfAbsent(subquery.text(), _ -> bound);
   }
 
   private static Scalar use(String keyword, Relation rows) {

@@ -5,12 +5,14 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Aggregation;
 import meridian.sql.engine.tree.Relation.Order;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.WindowSpec;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
@@ -37,7 +39,9 @@ final class SelectBinder {
   Result bind(Query.Select select, Query.Ordered clauses) {
     var windows = new Windows(binder, scope);
     select.windows().forEach(windows::define);
-    select.items().forEach(item -> outputs.addAll(new Selections(in(Clause.OUTPUT)).outputs(item)));
+    for (Query.Item item : select.items()) {
+      outputs.addAll(new Selections(in(Clause.OUTPUT)).outputs(item));
+    }
     Constructors.checkWidth(outputs.size());
     select
         .where()
@@ -57,9 +61,22 @@ final class SelectBinder {
     UnaryOperator<Scalar> grouped =
         value -> grouping.map(groups -> groups.rewrite(value)).orElse(value);
     var projection = new Projection(binder, grouped);
+    // As in PostgreSQL, volatile and set-returning outputs follow the sort, unless it needs them.
+    var late = new Projection(binder, grouped);
+    List<Scalar> keys = Relation.concat(order.stream().map(Order::key).toList(), distinct);
+    boolean hasSetInKey = keys.stream().anyMatch(key -> key.contains(Scalars::returnsSet));
+    Predicate<Scalar> isLate =
+        value ->
+            !order.isEmpty()
+                && (value.contains(Scalars::returnsSet) ? !hasSetInKey : Scalars.isVolatile(value))
+                && !keys.contains(value);
     List<Output> projected =
         outputs.stream()
-            .map(one -> new Output(one.name(), projection.addOutput(one.value())))
+            .map(
+                one ->
+                    new Output(
+                        one.name(),
+                        (isLate.test(one.value()) ? late : projection).addOutput(one.value())))
             .toList();
     List<Order> sortKeys = Relation.mapOrder(order, projection::addKey);
     List<Scalar> distinctKeys = Scalar.map(distinct, projection::addKey);
@@ -72,14 +89,14 @@ final class SelectBinder {
     grouping.ifPresent(groups -> rows = groups.over(rows));
     groupFilter.ifPresent(condition -> rows = new Relation.Filter(rows, condition));
     windowSteps.forEach(step -> rows = step.apply(rows));
-    rows = sorted(projection.over(rows), sortKeys);
+    rows = sorted(late.isEmpty() ? projection.over(rows) : projection.beside(rows), sortKeys);
     if (!distinctKeys.isEmpty()) {
       rows = new Relation.Distinct(rows, distinctKeys);
     }
     if (!clauses.lock().isEmpty()) {
       rows = Locking.bind(binder, clauses.lock(), scope.sources(), rows);
     }
-    return new Result(limit.apply(rows, sortKeys), projected);
+    return new Result(limit.apply(late.isEmpty() ? rows : late.beside(rows), sortKeys), projected);
   }
 
   private ScalarBinder in(Clause clause) {
@@ -121,6 +138,10 @@ final class SelectBinder {
 
   private Optional<Grouping> grouping(List<List<Scalar>> sets, boolean hasHaving) {
     Level level = scope.level();
+    if (level.isRecursive && !level.aggregations.isEmpty()) {
+      throw SqlState.INVALID_RECURSION.error(
+          "aggregate functions are not allowed in a recursive query's recursive term");
+    }
     if (sets.isEmpty() && !hasHaving && level.aggregations.isEmpty() && level.groupings.isEmpty()) {
       return Optional.empty();
     }

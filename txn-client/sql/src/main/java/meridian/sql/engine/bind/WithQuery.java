@@ -16,6 +16,7 @@ import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
@@ -154,7 +155,10 @@ final class WithQuery {
           || column.modifier() != fields.get(i).modifier()) {
         throw SqlState.DATATYPE_MISMATCH.error(
             "recursive query \"%s\" column %d has type %s in non-recursive term but type %s overall",
-            written.name(), i + 1, fields.get(i).type(), column.type());
+            written.name(),
+            i + 1,
+            declared(fields.get(i).type(), fields.get(i).modifier()),
+            declared(column.type(), column.modifier()));
       }
     }
     return Result.of(
@@ -188,11 +192,11 @@ final class WithQuery {
                     || (join.kind() == Join.Kind.LEFT && user.equals(join.left()));
             case Relation.Match match ->
                 !match.isAll() && (!match.isExcept() || user.equals(match.left()));
-            case Relation.Aggregate aggregate -> aggregate.aggregations().isEmpty();
+
             default -> true;
           };
       if (!isAllowed) {
-        throw misplaced("within an outer join, EXCEPT, INTERSECT ALL or an aggregate");
+        throw misplaced("within an outer join, EXCEPT or INTERSECT ALL");
       }
       checkLinear(user, previous);
     }
@@ -215,5 +219,9 @@ final class WithQuery {
 
   private static List<String> names(List<Field> fields) {
     return fields.stream().map(Field::name).toList();
+  }
+
+  private static String declared(Type<?> type, int modifier) {
+    return modifier == NO_MODIFIER ? type.sqlName() : type.sqlName(modifier);
   }
 }

@@ -81,47 +81,81 @@ final class ChangeOperator {
     }
   }
 
-  /// Makes all changes, and returns their number.
-  long run(Frame frame, AfterEvents after, Consumer<@Nullable Object[]> returned) {
-    var context = (StorageContext) frame.context();
-    if (context.storage().isReadOnly()) {
-      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
-          "cannot execute %s in a read-only transaction", change.command());
+  /// One run of the change, which advances a lot of rows at a time.
+  final class Run {
+    private final Frame frame;
+    private final AfterEvents after;
+    private final Consumer<@Nullable Object[]> returned;
+    private final TableChanges changes;
+    private final Batches rows;
+    private long count;
+    private long number;
+    private boolean hasEnded;
+
+    Run(Frame frame, AfterEvents after, Consumer<@Nullable Object[]> returned) {
+      var context = (StorageContext) frame.context();
+      if (context.storage().isReadOnly()) {
+        throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+            "cannot execute %s in a read-only transaction", change.command());
+      }
+      this.frame = frame;
+      this.after = after;
+      this.returned = returned;
+      this.changes = new TableChanges(table, context.storage(), context, after);
+      events.forEach(changes::begin);
+      if (isKeyed) {
+        context.storage().expectKeyedWrite();
+      }
+      this.rows = source.open(frame);
     }
-    var changes = new TableChanges(table, context.storage(), context, after);
-    events.forEach(changes::begin);
-    if (isKeyed) {
-      context.storage().expectKeyedWrite();
+
+    /// Makes all remaining changes, and returns the number of all.
+    long finish() {
+      while (!hasEnded) {
+        advance();
+      }
+      return count;
     }
-    long count = 0;
-    long number = 0;
-    Batches rows = source.open(frame);
-    for (var lot = nextLot(rows); !lot.isEmpty(); lot = nextLot(rows)) {
+
+    boolean hasEnded() {
+      return hasEnded;
+    }
+
+    void advance() {
+      List<@Nullable Object[]> lot = nextLot(rows);
+      hasEnded = lot.isEmpty();
+      if (hasEnded) {
+        List.copyOf(events.keySet())
+            .reversed()
+            .forEach(event -> changes.end(event, requireNonNull(events.get(event))));
+        return;
+      }
       List<Step> steps =
-          lot.stream().filter(row -> row[Change.ACTION] != null).map(this::step).toList();
+          lot.stream()
+              .filter(row -> row[Change.ACTION] != null)
+              .map(ChangeOperator.this::step)
+              .toList();
       changes.readAhead(
           steps.stream()
               .filter(step -> step.action().event() != Event.DELETE)
               .map(Step::proposal)
               .toList(),
           expectation());
-      for (Step step : steps) {
-        context.checkCanceled();
-        Optional<StoredRow> row = after.forRow(++number, () -> apply(step, changes, frame));
-        count += row.isPresent() ? 1 : 0;
-        if (row.isPresent() && returning.isPresent()) {
-          int offset = change.returning().orElseThrow().offset();
-          returning
-              .get()
-              .run(row.get().values(), width(), step.source(), offset, frame)
-              .forEach(returned);
-        }
+      steps.forEach(this::take);
+    }
+
+    private void take(Step step) {
+      frame.context().checkCanceled();
+      Optional<StoredRow> row = after.forRow(++number, () -> apply(step, changes, frame));
+      count += row.isPresent() ? 1 : 0;
+      if (row.isPresent() && returning.isPresent()) {
+        int offset = change.returning().orElseThrow().offset();
+        returning
+            .get()
+            .run(row.get().values(), width(), step.source(), offset, frame)
+            .forEach(returned);
       }
     }
-    List.copyOf(events.keySet())
-        .reversed()
-        .forEach(event -> changes.end(event, requireNonNull(events.get(event))));
-    return count;
   }
 
   private List<@Nullable Object[]> nextLot(Batches rows) {

@@ -1,5 +1,7 @@
 package meridian.sql.engine.change;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +25,7 @@ public final class CommandOperator {
   public record Output(Batches rows, long count) {}
 
   private final Compiler compiler;
+  private final boolean callsRoutines;
   private final Optional<Operator> query;
   private final Optional<ChangeOperator> main;
   private final OptionalInt inputSlot;
@@ -33,6 +36,7 @@ public final class CommandOperator {
   /// @param callsRoutines whether it calls a volatile function of the user
   public CommandOperator(Command command, boolean callsRoutines, Compiler compiler) {
     this.compiler = compiler;
+    this.callsRoutines = callsRoutines;
     command
         .changes()
         .forEach(
@@ -64,33 +68,67 @@ public final class CommandOperator {
     }
     inputSlot.ifPresent(slot -> frame.slots()[slot] = (Operator) _ -> input);
     var after = new AfterEvents((StorageContext) context);
-    var pending = new ArrayDeque<Operator>();
+    var pending = new ArrayDeque<Named>();
     named.forEach(
         (slot, change) -> {
-          pending.push(once(change, after));
+          pending.push(new Named(change, after));
           frame.slots()[slot] = pending.getFirst();
         });
     var rows = new RowBuffer(memory.open());
-    query.ifPresent(operator -> operator.open(frame).forEach(rows::add));
-    long count = main.map(change -> change.run(frame, after, rows::add)).orElse(0L);
+    if (query.isPresent()) {
+      Batches all = query.get().open(frame);
+      // A function must see the changes for the rows so far, and none for later ones.
+      Batches paced = callsRoutines ? _ -> all.next(1) : all;
+      paced.forEach(rows::add);
+    }
+    long count = main.map(change -> change.new Run(frame, after, rows::add).finish()).orElse(0L);
     // As in PostgreSQL, the changes whose rows nothing has read follow, from the last to the first.
-    pending.forEach(change -> change.open(frame));
+    pending.forEach(change -> change.run(frame).finish());
     after.fire();
     return new Output(rows.reader(), count);
   }
 
-  private static Operator once(ChangeOperator change, AfterEvents after) {
-    return new Operator() {
-      private @Nullable RowBuffer returned;
+  /// A change in WITH. It starts when it is first needed, and advances as its rows are read.
+  private final class Named implements Operator {
+    private final ChangeOperator change;
+    private final AfterEvents after;
+    private @Nullable RowBuffer returned;
+    private ChangeOperator.@Nullable Run run;
 
-      @Override
-      public Batches open(Frame frame) {
-        if (returned == null) {
-          returned = new RowBuffer(frame.memory().open());
-          change.run(frame, after, returned::add);
-        }
-        return returned.reader();
+    Named(ChangeOperator change, AfterEvents after) {
+      this.change = change;
+      this.after = after;
+    }
+
+    ChangeOperator.Run run(Frame frame) {
+      if (run == null) {
+        returned = new RowBuffer(frame.memory().open());
+        run = change.new Run(frame, after, returned::add);
       }
-    };
+      return run;
+    }
+
+    @Override
+    public Batches open(Frame frame) {
+      if (!callsRoutines) {
+        run(frame).finish(); // Only a function could tell that this is early.
+        return requireNonNull(returned).reader();
+      }
+      return new Batches() {
+        private @Nullable Batches reader;
+
+        @Override
+        public List<@Nullable Object[]> next(int max) {
+          ChangeOperator.Run started = run(frame);
+          reader = reader == null ? requireNonNull(returned).reader() : reader;
+          List<@Nullable Object[]> batch = reader.next(max);
+          while (batch.isEmpty() && !started.hasEnded()) {
+            started.advance();
+            batch = reader.next(max);
+          }
+          return batch;
+        }
+      };
+    }
   }
 }

@@ -32,6 +32,7 @@ final class RightSide {
   private final Keys rightKeys;
   private final boolean isLookup;
   private final boolean isLoop;
+  private final boolean readsAhead;
   private final boolean isFull;
   private final Correlation correlation;
   private final Reuse<Buckets> reuse;
@@ -52,6 +53,7 @@ final class RightSide {
     this.leftKeys = Keys.of(compiler.over(join.left()), hash.leftKeys());
     this.rightKeys = Keys.of(compiler.over(join.right()), hash.rightKeys());
     this.isLookup = hash.isLookup();
+    this.readsAhead = !join.left().callsVolatileRoutine();
     this.isLoop = join.method() instanceof JoinMethod.Loop;
     this.isFull = join.kind() == Relation.Join.Kind.FULL;
     this.correlation = Correlation.of(compiler, join.left().columns(), outer);
@@ -83,7 +85,8 @@ final class RightSide {
         return left.next(max);
       }
       // Each batch costs a round trip, so batches grow even if the caller wants few rows at a time.
-      batchSize = Math.clamp(2L * batchSize, Math.min(max, Batches.SIZE), Batches.SIZE);
+      batchSize =
+          Math.clamp(readsAhead ? 2L * batchSize : 0, Math.min(max, Batches.SIZE), Batches.SIZE);
       var batch = new ArrayList<@Nullable Object[]>();
       for (int read = 1; read > 0 && batch.size() < batchSize; ) {
         List<@Nullable Object[]> more = left.next(batchSize - batch.size());

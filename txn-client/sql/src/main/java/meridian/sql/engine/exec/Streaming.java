@@ -40,7 +40,17 @@ final class Streaming {
   }
 
   static Operator project(Operator input, Evaluator[] values) {
-    return frame -> map(input.open(frame), row -> Evaluator.all(values, row, frame));
+    return new Operator() {
+      @Override
+      public Batches open(Frame frame) {
+        return map(input.open(frame), row -> Evaluator.all(values, row, frame));
+      }
+
+      @Override
+      public Batches first(long count, Frame frame) {
+        return map(input.first(count, frame), row -> Evaluator.all(values, row, frame));
+      }
+    };
   }
 
   /// Appends to each row the values of some expressions for all rows of its batch.

@@ -1,6 +1,7 @@
 package meridian.sql.engine.functions;
 
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The implementation of a row of the function table. A body has no state of its own.
@@ -40,7 +41,10 @@ public sealed interface Body {
   record Inline(String expression) implements Body {}
 
   /// Marks the body of a user's function, which can run statements and so needs a transaction.
-  interface UserDefined {}
+  interface UserDefined {
+    /// Returns the names, perhaps qualified, that its text has before a parenthesis.
+    List<List<String>> calledNames();
+  }
 
   /// A conversion that changes only the type, such as that from `varchar` to `text`.
   record Same() implements Body {}

@@ -64,6 +64,9 @@ final class FloatFunctions {
     rows.function("sinh", FLOAT8).returns(FLOAT8, StrictMath::sinh);
     rows.function("cosh", FLOAT8).returns(FLOAT8, StrictMath::cosh);
     rows.function("tanh", FLOAT8).returns(FLOAT8, StrictMath::tanh);
+    rows.function("asinh", FLOAT8).returns(FLOAT8, Hyperbolic::asinh);
+    rows.function("acosh", FLOAT8).returns(FLOAT8, Hyperbolic::acosh);
+    rows.function("atanh", FLOAT8).returns(FLOAT8, x -> Hyperbolic.atanh(within(x, 1)));
     rows.function("width_bucket", FLOAT8, FLOAT8, FLOAT8, INT4)
         .computes(INT4, FloatFunctions::widthBucket);
     rows.function("random")

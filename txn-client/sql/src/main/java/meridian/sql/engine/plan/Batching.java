@@ -55,8 +55,9 @@ final class Batching {
     return batching.pays(input) ? changed.mapInputs(batching::over) : operator;
   }
 
+  /// It does not pay for a row that a unique key finds.
   private boolean pays(Relation input) {
-    return !arrays.isEmpty() && Estimates.rows(input) > 1;
+    return !arrays.isEmpty() && Math.max(Estimates.rows(input), Estimates.work(input) / 2) > 1;
   }
 
   private Relation over(Relation input) {

@@ -1,11 +1,11 @@
 package meridian.sql.engine.plan;
 
+import static meridian.sql.engine.plan.Selectivity.expected;
+
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.DoubleStream;
-import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.functions.Forms;
-import meridian.sql.engine.tree.Access;
 import meridian.sql.engine.tree.JoinMethod;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Join;
@@ -19,11 +19,13 @@ public final class Estimates {
   /// The share of groups among the rows of an aggregate.
   private static final double GROUPS = 0.3;
 
-  /// The cost of one key in a batch, beyond that of its rows.
-  static final double LOOKUP = 4;
+  /// The share of the groups that pass a condition on an aggregate, which often seeks outliers.
+  private static final double HAVING = 0.1;
 
-  /// The share of the rows that a partial index has, if the table has no statistics.
-  private static final double PARTIAL = 0.1;
+  private static final double JOINED_ROW = 0.1;
+
+  /// The cost of one key in a batch, beyond that of its rows.
+  static final double LOOKUP = 2;
 
   /// The size of an array or a function's result about which nothing is known.
   static final double UNKNOWN_SET = 10;
@@ -36,11 +38,12 @@ public final class Estimates {
   public static double rows(Relation relation) {
     double rows =
         switch (relation) {
-          case Scan scan -> Math.min(read(scan), scan.table().rowCount());
-          case Relation.Filter(Scan scan, var condition) ->
-              Math.min(
-                  read(Indexes.choose(scan, Scalars.conjuncts(condition))),
-                  scan.table().rowCount() * Selectivity.of(scan, Scalars.conjuncts(condition)));
+          case Scan scan -> Math.min(expected(scan).read(), expected(scan).rows());
+          case Relation.Filter(Scan scan, var condition) -> {
+            Selectivity best = expected(Indexes.choose(scan, Scalars.conjuncts(condition)));
+            yield Math.min(best.read(), best.passing(Scalars.conjuncts(condition)));
+          }
+          case Relation.Filter(Relation.Aggregate groups, _) -> rows(groups) * HAVING;
           case Relation.Filter(var input, var condition) -> rows(input) * Selectivity.of(condition);
           case Relation.Values values -> values.rows().size();
           case Relation.Project project -> rows(project.input());
@@ -51,8 +54,7 @@ public final class Estimates {
           case Relation.Window window -> rows(window.input());
           case Relation.Distinct distinct -> rows(distinct.input()) * Selectivity.OTHER;
           case Relation.Expand expand -> rows(expand.input()) * UNKNOWN_SET;
-          case Relation.Aggregate aggregate ->
-              aggregate.keys().isEmpty() ? 1 : rows(aggregate.input()) * GROUPS;
+          case Relation.Aggregate aggregate -> aggregate.keys().isEmpty() ? 1 : groups(aggregate);
           case Relation.Limit limit ->
               Math.min(
                   rows(limit.input()),
@@ -69,6 +71,15 @@ public final class Estimates {
     return Math.max(1, rows);
   }
 
+  private static double groups(Relation.Aggregate aggregate) {
+    double rows = rows(aggregate.input());
+    double groups = 1;
+    for (Relation.Definition key : aggregate.keys()) {
+      groups *= distinct(aggregate.input(), key.value()).orElse(rows * GROUPS);
+    }
+    return Math.min(rows, groups);
+  }
+
   private static double rows(Join join) {
     double left = rows(join.left());
     if (!join.kind().hasRightColumns()) {
@@ -82,7 +93,7 @@ public final class Estimates {
                 Scalars.conjuncts(join.condition()).stream()
                     .filter(one -> Scalars.isWithin(one, Scalars.ids(scan.columns())))
                     .toList();
-            yield left * read(scan) * Selectivity.of(scan, own);
+            yield left * rows(scan) * expected(scan).of(own);
           }
           case JoinMethod.Hash(var leftKeys, var rightKeys, _) ->
               matches(join.left(), left, join.right(), leftKeys, rightKeys)
@@ -99,7 +110,7 @@ public final class Estimates {
     if (source instanceof Scan scan && !conditions.isEmpty()) {
       Scan lookup = Indexes.choose(scan, conditions);
       if (lookup.access().searches().stream().noneMatch(search -> search.prefix().isEmpty())) {
-        return leftRows * read(lookup) * rows / Math.max(1, scan.table().rowCount());
+        return leftRows * rows(lookup) * rows / expected(scan).rows();
       }
     }
     List<Joins.Equality> keys =
@@ -137,7 +148,7 @@ public final class Estimates {
       return OptionalDouble.empty();
     }
     return switch (relation) {
-      case Scan scan -> Selectivity.distinct(scan.table(), Indexes.position(scan, column));
+      case Scan scan -> expected(scan).distinct(Indexes.position(scan, column));
       case Relation.Filter filter -> distinct(filter.input(), column);
       case Relation.Project(var input, var definitions) ->
           distinct(input, Pruning.valuesOf(definitions).getOrDefault(column, column));
@@ -147,35 +158,9 @@ public final class Estimates {
     };
   }
 
-  /// The rows in the ranges of a scan.
+  /// The rows that a scan may read, by a cautious estimate.
   static double read(Scan scan) {
-    Table.Index index = scan.access().index();
-    double entries = Math.max(1, scan.table().rowCount()) * shareOfEntries(scan);
-    double rows = 0;
-    for (Access.Search search : scan.access().searches()) {
-      double ranges = 1;
-      for (Access.Key key : search.prefix()) {
-        ranges *= key.isList() ? length(key.value()) : 1;
-      }
-      boolean isUnique =
-          index.isUnique()
-              && !search.prefix().isEmpty()
-              && search.prefix().size() == index.columns().size()
-              && search.prefix().stream().noneMatch(key -> key.kind() == Access.Key.Kind.NULL);
-      // A key that is not unique is never expected to be as good as one that is.
-      rows +=
-          ranges + (isUnique ? 0 : entries * Selectivity.of(scan.table(), index.columns(), search));
-    }
-    return rows;
-  }
-
-  private static double shareOfEntries(Scan scan) {
-    if (!scan.access().index().isPartial()) {
-      return 1;
-    }
-    return scan.table().distribution(0).isPresent()
-        ? Selectivity.of(scan, Indexes.predicate(scan, scan.access().index()))
-        : PARTIAL;
+    return Selectivity.cautious(scan).read();
   }
 
   static double cost(Scan scan) {
@@ -184,7 +169,7 @@ public final class Estimates {
   }
 
   /// The cost of all scans in a plan.
-  static double work(Relation plan) {
+  public static double work(Relation plan) {
     if (plan instanceof Scan scan) {
       return cost(scan);
     }
@@ -196,6 +181,17 @@ public final class Estimates {
     double[] sum = {0};
     plan.forEach(input -> sum[0] += work(input), _ -> {});
     return sum[0];
+  }
+
+  /// Like [#work], but also counts the rows that joins produce.
+  static double effort(Relation plan) {
+    return work(plan) + joinedRows(plan) * JOINED_ROW;
+  }
+
+  private static double joinedRows(Relation plan) {
+    return plan instanceof Join join
+        ? rows(join) + joinedRows(join.left()) + joinedRows(join.right())
+        : 0;
   }
 
   static double length(Scalar array) {

@@ -39,7 +39,12 @@ record FirstRows(double wanted) {
 
   private Optional<Relation> sorted(Relation relation) {
     return switch (relation) {
-      case Relation.Lock lock -> sorted(lock.input()).map(plan -> lock.mapInputs(_ -> plan));
+      case Relation.Lock(var input, _, _, _) ->
+          sorted(input).map(plan -> relation.mapInputs(_ -> plan));
+      case Relation.Project(var input, _) ->
+          sorted(input).map(plan -> relation.mapInputs(_ -> plan));
+      case Relation.Expand(var input, _, _) ->
+          sorted(input).map(plan -> relation.mapInputs(_ -> plan));
       case Relation.Sort(var input, var order) ->
           ordered(input, List.of(), order)
               .or(

@@ -19,17 +19,41 @@ import meridian.sql.engine.tree.Scalars;
 
 /// Orders inner joins, and chooses the method of each join.
 final class Joins {
+  /// The most inputs of which each is tried as the first.
+  private static final int COMPARED_STARTS_MAX = 10;
+
+  /// The cost below which no other order is tried.
+  private static final double CHEAP_PLAN = 100;
+
   /// A condition that equates an expression over the left side with one over the right side.
   record Equality(Scalar condition, Scalar left, Scalar right) {}
 
   private Joins() {}
 
-  /// Starts with the smallest input, and then always adds the one that gives the fewest rows.
+  /// Takes a first input, and then always adds the one that gives the fewest rows. If the smallest
+  /// input does not lead to a cheap plan, the next ones are tried too.
   static Relation order(Join join, List<Scalar> above) {
     Parts parts = parts(join, above);
-    return parts.from(
-        cheapest(parts.inputs(), Scalars.ids(join.columns()), Input::rows).plan(),
-        OptionalDouble.empty());
+    BitSet all = Scalars.ids(join.columns());
+    List<Input> starts =
+        parts.inputs().stream()
+            .filter(input -> !input.outerColumns().intersects(all))
+            .sorted(Comparator.comparingDouble(Input::rows))
+            .toList();
+    // A user's volatile function sees the changes of earlier rows only if its rows are streamed.
+    Optional<Input> streamed =
+        starts.stream().filter(one -> one.plan().callsVolatileRoutine()).findFirst();
+    Relation best = parts.from(streamed.orElse(starts.getFirst()));
+    if (streamed.isEmpty() && starts.size() <= COMPARED_STARTS_MAX) {
+      double least = Estimates.effort(best);
+      for (int i = 1; i < starts.size() && least > CHEAP_PLAN; i++) {
+        Relation other = parts.from(starts.get(i));
+        double effort = Estimates.effort(other);
+        best = effort < least ? other : best;
+        least = Math.min(effort, least);
+      }
+    }
+    return best;
   }
 
   /// Starts with an input that `ordered` can give the wanted order, and keeps that order. It is
@@ -78,6 +102,12 @@ final class Joins {
   /// @param between the conditions on several inputs
   /// @param last those that must follow all joins
   private record Parts(List<Input> inputs, List<Scalar> between, List<Scalar> last) {
+    Relation from(Input first) {
+      var others = new ArrayList<>(inputs);
+      others.remove(first);
+      return new Parts(others, between, last).from(first.plan(), OptionalDouble.empty());
+    }
+
     /// Joins the inputs to one that has been taken from them.
     Relation from(Relation first, OptionalDouble firstRows) {
       List<Scalar> conditions = between;
@@ -184,6 +214,7 @@ final class Joins {
     boolean swaps =
         kind == Kind.INNER
             && firstRows.isEmpty()
+            && !left.callsVolatileRoutine()
             && (isLeftFixed == right.outerColumns().isEmpty()
                 ? leftRows < Estimates.rows(right)
                 : isLeftFixed);

@@ -19,8 +19,8 @@ import meridian.sql.engine.tree.Scalars;
 record Lookups(
     Join.Kind kind, Relation left, double leftRows, List<Joins.Equality> keys, List<Scalar> rest) {
 
-  /// A subquery is planned a second time, so this bounds a power of two.
-  private static final int NESTED_JOINS_MAX = 4;
+  /// A subquery is planned a second time, so the time grows exponentially with this.
+  private static final int NESTED_JOINS_MAX = 3;
 
   /// It is empty if reading the whole input costs less.
   Optional<Relation> into(Joins.Input right) {

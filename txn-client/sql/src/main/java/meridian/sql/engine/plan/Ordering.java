@@ -27,6 +27,8 @@ record Ordering(OptionalDouble wanted) {
   /// one that suits the conditions only if it promises to be this much cheaper.
   private static final double CAUTION = 4;
 
+  private static final double UNKNOWN_GROUPS = 100;
+
   /// A plan whose rows are sorted by the first `keys` keys of an order.
   private record Sorted(Relation plan, int keys) {
     Sorted under(UnaryOperator<Relation> operator) {
@@ -46,7 +48,8 @@ record Ordering(OptionalDouble wanted) {
   static Relation first(Relation plan, double wanted) {
     return switch (plan) {
       case Relation.Sort sort -> byIndex(sort.input(), sort.order(), wanted).orElse(plan);
-      case Relation.Lock lock -> lock.mapInputs(input -> first(input, wanted));
+      case Relation.Lock _, Relation.Project _, Relation.Expand _ ->
+          plan.mapInputs(input -> first(input, wanted));
       default -> plan;
     };
   }
@@ -105,7 +108,8 @@ record Ordering(OptionalDouble wanted) {
     if (wanted.isEmpty()) {
       return directed(chosen, order);
     }
-    double share = wanted.getAsDouble() / Estimates.rows(Pushdown.filter(chosen, conditions));
+    Selectivity estimate = Selectivity.cautious(chosen);
+    double share = wanted.getAsDouble() / Math.min(estimate.read(), estimate.passing(conditions));
     ToDoubleFunction<Sorted> cost =
         sorted -> {
           var scan = (Scan) sorted.plan();
@@ -113,7 +117,10 @@ record Ordering(OptionalDouble wanted) {
           double group =
               sorted.keys() == order.size()
                   ? 0
-                  : 1 / Estimates.distinct(scan, order.get(sorted.keys() - 1).key()).orElse(100);
+                  : 1
+                      / estimate
+                          .distinct(Indexes.position(scan, order.get(sorted.keys() - 1).key()))
+                          .orElse(UNKNOWN_GROUPS);
           return Estimates.cost(scan)
               * Math.min(1, share + group)
               * (scan.access().index().equals(chosen.access().index()) ? 1 : CAUTION);

@@ -23,17 +23,69 @@ import org.jspecify.annotations.Nullable;
 
 /// Estimates the share of the rows that pass conditions, from the statistics of the columns or else
 /// from fixed guesses. Conditions are taken to be independent.
-final class Selectivity {
+///
+/// @param rows the assumed size of the table
+record Selectivity(Scan scan, double rows, boolean usesSample) {
+  /// The size that a smaller table is assumed to have when its index is chosen.
+  private static final double SMALL_TABLE = 1_000;
+
+  /// The size that an almost empty table is assumed to reach before its plans are made again.
+  private static final double NEW_TABLE = 5;
+
   private static final double EQUAL = 0.01;
   private static final double ONE_BOUND = 0.3;
   private static final double TWO_BOUNDS = 0.005;
   private static final double PATTERN = 0.05;
+  private static final double PARTIAL = 0.1;
   static final double OTHER = 0.5;
 
   /// The longest list whose values are looked up in the statistics.
   private static final int LOOKED_UP_MAX = 20;
 
-  private Selectivity() {}
+  /// Estimates what a scan returns.
+  static Selectivity expected(Scan scan) {
+    return new Selectivity(scan, Math.max(NEW_TABLE, scan.table().rowCount()), true);
+  }
+
+  /// Estimates what a scan costs. A small table may be about to grow, and a scan of all its rows
+  /// conflicts with every change, so its statistics must not make an index look useless.
+  static Selectivity cautious(Scan scan) {
+    double rows = scan.table().rowCount();
+    return new Selectivity(scan, Math.max(SMALL_TABLE, rows), rows >= SMALL_TABLE);
+  }
+
+  /// Returns the number of rows that pass some conditions.
+  double passing(List<Scalar> conditions) {
+    return rows * of(conditions);
+  }
+
+  /// Returns the number of rows in the ranges of the scan.
+  double read() {
+    Table.Index index = scan.access().index();
+    double entries = rows * shareOfEntries(index);
+    double read = 0;
+    for (Access.Search search : scan.access().searches()) {
+      double ranges = 1;
+      for (Access.Key key : search.prefix()) {
+        ranges *= key.isList() ? Estimates.length(key.value()) : 1;
+      }
+      boolean isUnique =
+          index.isUnique()
+              && !search.prefix().isEmpty()
+              && search.prefix().size() == index.columns().size()
+              && search.prefix().stream().noneMatch(key -> key.kind() == Access.Key.Kind.NULL);
+      // A key that is not unique is never expected to be as good as one that is.
+      read += ranges + (isUnique ? 0 : entries * of(index.columns(), search));
+    }
+    return read;
+  }
+
+  private double shareOfEntries(Table.Index index) {
+    if (!index.isPartial()) {
+      return 1;
+    }
+    return distribution(0).isPresent() ? of(Indexes.predicate(scan, index)) : PARTIAL;
+  }
 
   static double of(Scalar condition) {
     return switch (condition) {
@@ -47,12 +99,12 @@ final class Selectivity {
     };
   }
 
-  static double of(Scan scan, List<Scalar> conditions) {
+  double of(List<Scalar> conditions) {
     double share = 1;
     var restrictions = new ArrayList<Restriction>();
     for (Scalar condition : conditions) {
       if (condition instanceof Scalar.Logical logical) {
-        share *= combined(logical, one -> of(scan, Scalars.conjuncts(one)));
+        share *= combined(logical, one -> of(Scalars.conjuncts(one)));
       } else if (!restrictions.addAll(Restriction.of(scan, List.of(condition)))) {
         share *= of(condition);
       }
@@ -64,7 +116,6 @@ final class Selectivity {
     for (var own : byKey.entrySet()) {
       share *=
           of(
-              scan.table(),
               List.of(Indexes.position(scan, own.getKey())),
               Restriction.search(List.of(own.getKey()), own.getValue()));
     }
@@ -77,18 +128,18 @@ final class Selectivity {
   }
 
   /// @param positions the key columns, where one outside the table stands for an expression
-  static double of(Table table, List<Integer> positions, Access.Search search) {
+  private double of(List<Integer> positions, Access.Search search) {
     double share = 1;
     int next = 0;
     for (Access.Key key : search.prefix()) {
-      share *= of(table, positions.get(next++), key);
+      share *= of(positions.get(next++), key);
     }
-    return search.hasBound() ? share * between(table, positions.get(next), search) : share;
+    return search.hasBound() ? share * between(positions.get(next), search) : share;
   }
 
-  private static double of(Table table, int position, Access.Key key) {
-    double average = 1 / distinct(table, position).orElse(1 / EQUAL);
-    Optional<Table.Distribution> known = distribution(table, position);
+  private double of(int position, Access.Key key) {
+    double average = 1 / distinct(position).orElse(1 / EQUAL);
+    Optional<Table.Distribution> known = distribution(position);
     if (known.isEmpty() || !(key.value() instanceof Scalar.Constant(_, _, var value))) {
       return Math.min(1, average * (key.isList() ? Estimates.length(key.value()) : 1));
     }
@@ -104,20 +155,20 @@ final class Selectivity {
       share +=
           one == null
               ? known.get().shareOf(null)
-              : SearchedValues.of(one, table.keyType(position).base())
+              : SearchedValues.of(one, scan.table().keyType(position).base())
                   .map(known.get()::shareOf)
                   .orElse(0.0);
     }
     return Math.min(1, share);
   }
 
-  private static double between(Table table, int position, Access.Search search) {
+  private double between(int position, Access.Search search) {
     double guess = search.low().isPresent() && search.high().isPresent() ? TWO_BOUNDS : ONE_BOUND;
-    Optional<Table.Distribution> known = distribution(table, position);
+    Optional<Table.Distribution> known = distribution(position);
     if (known.isEmpty()) {
       return guess;
     }
-    Type<?> type = table.keyType(position).base();
+    Type<?> type = scan.table().keyType(position).base();
     Optional<Object> low = search.low().flatMap(end -> constant(end, false, type));
     Optional<Object> high = search.high().flatMap(end -> constant(end, true, type));
     return low.isPresent() == search.low().isPresent()
@@ -133,18 +184,16 @@ final class Selectivity {
   }
 
   /// Returns the number of different values in a column, if it is known.
-  static OptionalDouble distinct(Table table, int position) {
+  OptionalDouble distinct(int position) {
     boolean isUnique =
-        table.indexes().stream()
+        scan.table().indexes().stream()
             .anyMatch(index -> index.isUnique() && index.columns().equals(List.of(position)));
     return isUnique
-        ? OptionalDouble.of(Math.max(1, table.rowCount()))
-        : distribution(table, position).stream()
-            .mapToDouble(Table.Distribution::distinct)
-            .findAny();
+        ? OptionalDouble.of(rows)
+        : distribution(position).stream().mapToDouble(Table.Distribution::distinct).findAny();
   }
 
-  private static Optional<Table.Distribution> distribution(Table table, int position) {
-    return position < 0 ? Optional.empty() : table.distribution(position);
+  private Optional<Table.Distribution> distribution(int position) {
+    return position < 0 || !usesSample ? Optional.empty() : scan.table().distribution(position);
   }
 }

@@ -23,7 +23,10 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.TriggerDepth;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 import org.jspecify.annotations.Nullable;
 
 /// A function in SQL or PL/pgSQL. Any number of sessions can share it. It keeps its plans for as
@@ -108,8 +111,26 @@ public final class Routine {
         signature.returnsSet() ? new SetCall(this) : new ValueCall(this));
   }
 
+  private List<List<String>> calledNames() {
+    List<Token> tokens = Lexer.tokens(body, Profile.EXACT);
+    var names = new ArrayList<List<String>>();
+    for (int i = 0; i + 1 < tokens.size(); i++) {
+      if (tokens.get(i).isName() && tokens.get(i + 1).is("(")) {
+        String name = tokens.get(i).value();
+        boolean isQualified = i >= 2 && tokens.get(i - 1).is(".");
+        names.add(isQualified ? List.of(tokens.get(i - 2).value(), name) : List.of(name));
+      }
+    }
+    return names;
+  }
+
   /// The body of a row that calls a routine for one value.
   private record ValueCall(Routine routine) implements Body.General<Object>, Body.UserDefined {
+    @Override
+    public List<List<String>> calledNames() {
+      return routine.calledNames();
+    }
+
     @Override
     public @Nullable Object apply(Call call) {
       return routine.call(call).result;
@@ -117,6 +138,11 @@ public final class Routine {
   }
 
   private record SetCall(Routine routine) implements Body.SetReturning<Object>, Body.UserDefined {
+    @Override
+    public List<List<String>> calledNames() {
+      return routine.calledNames();
+    }
+
     @Override
     public Iterator<? extends @Nullable Object> apply(Call call) {
       return routine.call(call).returnedSet();

@@ -267,7 +267,7 @@ final class Transactions {
       portal.setResult(write(portal, true, !plan.hasEffects(), whole));
       return;
     }
-    if (plan.rowsOfLargestScan() > SMALL_QUERY_KEYS_MAX) {
+    if (plan.expectedKeys(SMALL_QUERY_KEYS_MAX) > SMALL_QUERY_KEYS_MAX) {
       streamPresent(work, portal);
       return;
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.model.Key;
-import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
@@ -170,20 +169,13 @@ public final class KeyValueTable implements ChangeableTable {
 
   @Override
   public double rowCount() {
-    // A small table may be about to grow, and a scan of it conflicts with every change.
-    return Math.max(Limits.PAGE_ROWS_MAX, (double) statistics.rows());
-  }
-
-  /// Returns its size at the last complete count, or 0 if there was none.
-  public long countedRows() {
-    TableStatistics known = statistics;
-    return known.isComplete() ? known.rows() : 0;
+    return (double) statistics.rows();
   }
 
   @Override
   public Optional<Distribution> distribution(int column) {
     TableStatistics known = statistics;
-    if (known.rows() < Limits.PAGE_ROWS_MAX || column >= columns().size()) {
+    if (column >= columns().size()) {
       return Optional.empty();
     }
     int element =
@@ -333,5 +325,11 @@ public final class KeyValueTable implements ChangeableTable {
     @Nullable Object[] values = new Object[positions.size()];
     Arrays.setAll(values, i -> row[positions.get(i)]);
     return values;
+  }
+
+  /// Returns its size at the last complete count, or 0 if there was none.
+  public long countedRows() {
+    TableStatistics known = statistics;
+    return known.isComplete() ? known.rows() : 0;
   }
 }

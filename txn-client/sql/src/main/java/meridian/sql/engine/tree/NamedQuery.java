@@ -8,12 +8,14 @@ public final class NamedQuery {
   private final Relation rows;
   private final boolean isMaterialized;
   private final boolean isVolatile;
+  private final boolean callsVolatileRoutine;
   private final BitSet outerColumns;
 
   /// @param isMaterialized whether it must stay apart from the query that uses it
   public NamedQuery(Relation rows, boolean isMaterialized) {
     this.rows = rows;
     this.isVolatile = rows.isVolatile();
+    this.callsVolatileRoutine = isVolatile && rows.callsVolatileRoutine();
     this.isMaterialized = isMaterialized || isVolatile || locksRows(rows);
     this.outerColumns = rows.outerColumns();
   }
@@ -28,6 +30,10 @@ public final class NamedQuery {
 
   public boolean isVolatile() {
     return isVolatile;
+  }
+
+  boolean callsVolatileRoutine() {
+    return callsVolatileRoutine;
   }
 
   public BitSet outerColumns() {

@@ -326,6 +326,15 @@ public sealed interface Relation {
     return found[0];
   }
 
+  /// Whether its operators, without their subqueries, call a volatile function of the user.
+  default boolean callsVolatileRoutine() {
+    boolean[] found = {this instanceof Shared shared && shared.query.callsVolatileRoutine()};
+    forEach(
+        input -> found[0] = found[0] || input.callsVolatileRoutine(),
+        scalar -> found[0] = found[0] || scalar.contains(Scalars::isVolatileRoutine));
+    return found[0];
+  }
+
   static List<Order> mapOrder(List<Order> order, UnaryOperator<Scalar> change) {
     return order.stream()
         .map(one -> new Order(change.apply(one.key), one.isDescending, one.hasNullsFirst))

@@ -110,6 +110,12 @@ public final class Scalars {
             });
   }
 
+  static boolean isVolatileRoutine(Scalar scalar) {
+    return scalar instanceof Call(var function, _, _, _)
+        && function.body() instanceof Body.UserDefined
+        && function.volatility() == Overload.Volatility.VOLATILE;
+  }
+
   public static boolean hasSubquery(Scalar scalar) {
     return scalar.contains(Subquery.class::isInstance);
   }
