@@ -95,6 +95,12 @@ record FormerCalls(FormerText text) {
       case "extract" -> extract(field(constant), text.print(last));
       case "date_trunc" ->
           "date_trunc(" + Token.literal(field(constant)) + ", " + text.list(rest) + ")";
+      case "datediff" -> {
+        if (!constant.equalsIgnoreCase("DAY")) {
+          throw FormerText.untranslatable("DATEDIFF of " + constant);
+        }
+        yield text.fill("((#)::date - (#)::date)::bigint", rest.reversed());
+      }
       case "dateadd" ->
           "("
               + text.print(last)

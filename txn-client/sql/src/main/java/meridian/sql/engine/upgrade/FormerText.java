@@ -1,5 +1,7 @@
 package meridian.sql.engine.upgrade;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.IdentityHashMap;
@@ -82,6 +84,14 @@ class FormerText {
           when FormerCalls.isLibraryCall(call, "(array|inet)_compare")
               && call.arguments().size() == 3 ->
           infix(print(call.arguments().get(1)), sign, print(call.arguments().getLast()));
+      // H2 has folded the key of a JSON constant into the bytes of its text.
+      case Expr.Infix(_, String sign, Expr.Call key, Expr.Literal(_, Token bytes))
+          when key.name().equals("meridian_json_key") && bytes.category() == Token.Category.BYTES ->
+          infix(
+              print(key),
+              sign,
+              Token.literal(new String(HexFormat.of().parseHex(bytes.value()), StandardCharsets.UTF_8))
+                  + "::jsonb");
       case Expr.Infix(_, String operator, Expr left, Expr right) ->
           infix(print(left), operator, print(right));
       case Expr.Logical logical ->
