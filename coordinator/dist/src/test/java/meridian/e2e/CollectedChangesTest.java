@@ -1,6 +1,7 @@
 package meridian.e2e;
 
 import static meridian.e2e.InProcessCommand.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import meridian.client.ReadOptions;
 import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
+import meridian.harness.cluster.Processes;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -35,7 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Restarts `changes` after a server with a short MVCC retention has collected history.
+/// Restarts `changes` after it was stopped, and after a server with a short MVCC retention has
+/// collected history.
 @Tag("slow")
 class CollectedChangesTest {
   @TempDir private Path folder;
@@ -111,6 +114,25 @@ class CollectedChangesTest {
         "--after",
         said.substring(said.lastIndexOf(' ') + 1));
     run(0, new ChangesCommand(), own);
+  }
+
+  @Test
+  void aStoppedCommandConfirmsItsLastLines() throws Exception {
+    Path file = folder.resolve("stop.jsonl");
+    var _ = db.feeds().create("stop", KeyRange.prefix(Key.utf8("stop/")), Duration.ofDays(1));
+    db.put(Key.utf8("stop/1"), Value.number(1));
+    try (var processes = new Processes(folder)) {
+      processes.start("changes", "changes", "-c", at, "--feed=stop", "--follow", "--to=" + file);
+      Look.await("a line", () -> Files.exists(file) && Files.readString(file).contains("stop/1"));
+      processes.terminate("changes");
+      var _ = processes.exitCode("changes");
+    }
+    db.put(Key.utf8("stop/2"), Value.number(2));
+    run(0, new ChangesCommand(), "-c", at, "--feed=stop", "--to", file);
+    List<String> lines = Files.readAllLines(file);
+    assertEquals(
+        1, lines.stream().filter(line -> line.contains("stop/1")).count(), lines::toString);
+    assertTrue(lines.getLast().contains("stop/2"), lines::toString);
   }
 
   /// Uses a read, since a watch would retain the history.

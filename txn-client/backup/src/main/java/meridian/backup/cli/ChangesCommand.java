@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.backup.BackupException;
 import meridian.backup.KeyUtils;
@@ -168,12 +169,21 @@ public final class ChangesCommand implements Callable<Integer> {
 
   private boolean skipsMissed;
 
+  private BooleanSupplier isStopRequested = () -> false;
+
   /// Present from a truncation until the lines that it may have destroyed are synced again.
   private Optional<TruncationMarker> marker = Optional.empty();
 
   @Override
   public Integer call() {
-    return CommandBody.of(spec, "", (_, err) -> run(err));
+    // Only the lines in a file are confirmed, so only these are worth waiting for.
+    if (file.isEmpty()) {
+      return CommandBody.of(spec, "", (_, err) -> run(err));
+    }
+    try (var signal = new StopSignal()) {
+      isStopRequested = signal::isRaised;
+      return CommandBody.of(spec, "", (_, err) -> run(err));
+    }
   }
 
   private void run(PrintWriter err) throws IOException {
@@ -499,6 +509,7 @@ public final class ChangesCommand implements Callable<Integer> {
     private final EventOutput out;
     private final boolean resumesFromFile;
     private Optional<Revision> lastComplete = Optional.empty();
+    private boolean isWithinRevision;
 
     Lines(EventFormat format, EventOutput out, boolean resumesFromFile) {
       this.format = format;
@@ -523,6 +534,7 @@ public final class ChangesCommand implements Callable<Integer> {
     @Override
     public void add(Revision revision) throws IOException {
       format.write(revision);
+      isWithinRevision = !revision.isComplete();
       if (revision.isComplete()) {
         lastComplete = Optional.of(revision);
         out.endRevision(revision::token);
@@ -537,6 +549,11 @@ public final class ChangesCommand implements Callable<Integer> {
     public boolean isFull() {
       return marker.isPresent()
           && lastComplete.filter(last -> !last.timestamp().isBefore(reached)).isPresent();
+    }
+
+    @Override
+    public boolean isStopped() {
+      return isStopRequested.getAsBoolean() && !isWithinRevision;
     }
 
     @Override

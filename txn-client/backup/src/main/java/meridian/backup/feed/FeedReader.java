@@ -27,12 +27,20 @@ import meridian.model.Timestamp;
 public final class FeedReader {
   private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
+  /// How long a wait for revisions may delay a stop.
+  private static final Duration WAIT_MAX = Duration.ofMillis(250);
+
   /// Receives the revisions.
   public interface Sink {
     void add(Revision revision) throws IOException;
 
     /// Whether to sync before the interval is over.
     default boolean isFull() {
+      return false;
+    }
+
+    /// Whether to sync what has been added, and then to return.
+    default boolean isStopped() {
       return false;
     }
 
@@ -86,9 +94,9 @@ public final class FeedReader {
             });
   }
 
-  /// Returns once all changes up to `end` are durable.
+  /// Returns once all changes up to `end` are durable, or the sink has stopped.
   public void copy(Sink sink, Duration interval, Timestamp end) throws IOException {
-    while (through.isBefore(end)) {
+    while (through.isBefore(end) && !sink.isStopped()) {
       if (fill(sink, ticker.nanos() + interval.toNanos(), end)) {
         heardNanos = ticker.nanos();
         // Sync the output before confirming the position to the feed. The cluster may discard
@@ -105,11 +113,15 @@ public final class FeedReader {
   /// @return whether any revision has arrived
   private boolean fill(Sink sink, long dueNanos, Timestamp end) throws IOException {
     boolean hasAny = false;
-    while (dueNanos - ticker.nanos() > 0 && !sink.isFull() && through.isBefore(end)) {
+    while (dueNanos - ticker.nanos() > 0
+        && !sink.isFull()
+        && !sink.isStopped()
+        && through.isBefore(end)) {
       Optional<Revision> next = watch.poll();
       if (next.isEmpty()) {
         sink.idle();
-        next = watch.poll(Duration.ofNanos(dueNanos - ticker.nanos()));
+        next =
+            watch.poll(Duration.ofNanos(Math.min(dueNanos - ticker.nanos(), WAIT_MAX.toNanos())));
       }
       if (next.isPresent()) {
         sink.add(next.get());
