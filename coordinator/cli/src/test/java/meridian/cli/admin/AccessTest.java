@@ -63,6 +63,7 @@ import meridian.runtime.grpc.NodeServer;
 import meridian.server.NodeStarter;
 import meridian.server.host.HostedNode;
 import meridian.server.http.HttpApi;
+import meridian.shell.sql.SqlCommand;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
@@ -724,6 +725,46 @@ class AccessTest {
       assertTrue(
           root.withReservedKeys().tryLock(receipt, successor, Duration.ofSeconds(30)).isPresent(),
           "the receipt is deleted");
+    }
+  }
+
+  @Test
+  void theShellAppliesTheGrantsOfADumpToTheUsersThatExist() throws Exception {
+    Path password = Files.writeString(folder.resolve("loader.password"), "correct staple");
+    admin("root", "user add loader --password-file " + password).ok();
+    Path dump =
+        Files.writeString(
+            folder.resolve("dump.sql"),
+            """
+            SELECT pg_catalog.set_config('search_path', '', false);
+            CREATE TABLE public.open (n integer);
+            CREATE TABLE public.guarded (n integer);
+            GRANT SELECT ON TABLE public.open TO stranger;
+            GRANT SELECT ON TABLE public.open TO loader;
+            CREATE POLICY own ON public.guarded USING (n = 1);
+            GRANT SELECT ON TABLE public.guarded TO loader;
+            """);
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create database loaded");
+      var said = new StringWriter();
+      int code =
+          new CommandLine(new SqlCommand())
+              .setErr(new PrintWriter(said))
+              .execute(
+                  "--connect=127.0.0.1:" + node.server().port(),
+                  "--tls=" + folder.resolve("root"),
+                  "--database=loaded",
+                  "--keep-going",
+                  "--file=" + dump);
+      assertEquals(ExitCode.FAILED, code, said::toString);
+      assertTrue(
+          said.toString().contains("skipped GRANT SELECT ON TABLE public.open TO stranger"),
+          said::toString);
+      try (Connection loaded = MeridianDriver.connect(db, Databases.open(db, "loaded"))) {
+        assertEquals("open SELECT;", sql(loaded, "show grants for loader"));
+      }
+      sql(root, "drop database loaded");
     }
   }
 

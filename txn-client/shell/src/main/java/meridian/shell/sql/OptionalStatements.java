@@ -56,6 +56,7 @@ final class OptionalStatements {
                 "COMMENT ON",
                 "CREATE STATISTICS",
                 "ALTER STATISTICS",
+                "DROP STATISTICS",
                 "CREATE EXTENSION IF NOT EXISTS PLPGSQL",
                 "VACUUM",
                 "ANALYZE")

@@ -84,7 +84,8 @@ public final class Dump {
 
   private void write(List<Definition> definitions) {
     statement("SET client_encoding = 'UTF8'");
-    if (definitions.stream().anyMatch(Definition.Routine.class::isInstance)) {
+    boolean hasFunctions = definitions.stream().anyMatch(Definition.Routine.class::isInstance);
+    if (hasFunctions) {
       statement("SET check_function_bodies = false");
     }
     var tables = new ArrayList<TablePrinter>();
@@ -95,6 +96,9 @@ public final class Dump {
       } else {
         printer.statements(definition).forEach(this::statement);
       }
+    }
+    if (hasFunctions) {
+      statement("RESET check_function_bodies");
     }
     for (TablePrinter table : tables) {
       if (!printer.isMaterialized(table.table())) {

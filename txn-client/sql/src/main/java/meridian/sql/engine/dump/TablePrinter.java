@@ -28,6 +28,7 @@ import meridian.sql.engine.system.KeyTexts;
 import meridian.sql.engine.system.ObjectTexts;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.upgrade.ColumnTrigger;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
@@ -252,11 +253,18 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
             "ALTER TABLE %s DISABLE TRIGGER %s".formatted(name(), quoteIdent(trigger.name())));
       }
     }
+    for (ColumnDefinition column : table.visibleColumns()) {
+      column
+          .onUpdate()
+          .map(catalog.printer()::expression)
+          .map(value -> ColumnTrigger.of(catalog.names(), table, column, value))
+          .ifPresent(trigger -> statements.addAll(trigger.onUpdate()));
+    }
     return statements;
   }
 
-  /// Lists as comments what no statement can restore: the parts of unfinished schema changes, which
-  /// the rows may violate, and the ON UPDATE values of earlier releases.
+  /// Lists the parts of unfinished schema changes. They are comments, since the rows may violate
+  /// them.
   List<String> remarks() {
     Stream<String> indexes =
         table.indexes().stream().filter(TablePrinter::isUnfinished).map(this::index);
@@ -268,18 +276,9 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
         table.columns().stream()
             .filter(column -> SchemaChangeGuards.isGuard(column.name()))
             .map(column -> "COLUMN " + column(column));
-    Stream<String> onUpdate =
-        table.visibleColumns().stream()
-            .flatMap(
-                column ->
-                    column.onUpdate().stream()
-                        .map(catalog.printer()::expression)
-                        .map(sql -> quoteIdent(column.name()) + " ON UPDATE " + sql));
-    return Stream.concat(
-            Stream.of(indexes, guards, columns)
-                .flatMap(texts -> texts)
-                .map(text -> "unfinished: " + text),
-            onUpdate.map(text -> "needs a trigger: " + text))
+    return Stream.of(indexes, guards, columns)
+        .flatMap(texts -> texts)
+        .map(text -> "unfinished: " + text)
         .map(SchemaPrinter::remark)
         .toList();
   }

@@ -1,9 +1,9 @@
 package meridian.sql.engine.upgrade;
 
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -90,7 +90,8 @@ class FormerText {
           infix(
               print(key),
               sign,
-              Token.literal(new String(HexFormat.of().parseHex(bytes.value()), StandardCharsets.UTF_8))
+              Token.literal(
+                      new String(HexFormat.of().parseHex(bytes.value()), StandardCharsets.UTF_8))
                   + "::jsonb");
       case Expr.Infix(_, String operator, Expr left, Expr right) ->
           infix(print(left), operator, print(right));
