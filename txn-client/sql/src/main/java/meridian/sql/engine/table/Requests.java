@@ -1,5 +1,7 @@
 package meridian.sql.engine.table;
 
+import meridian.model.Limits;
+import meridian.client.PermanentException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,12 +26,18 @@ final class Requests {
     List<Known> with(Function<ReadTransaction, List<Known>> reader);
   }
 
+  /// How many rows of any size one transaction can read.
+  private static final int LARGE_ROWS_MAX = (int) (Limits.TXN_READ_BYTES_MAX / Limits.VALUE_BYTES_MAX / 2);
+
   private final Source source;
   private final Cost cost;
   private final Optional<Concealment> concealment;
   private final Map<Key, Long> unchecked = new LinkedHashMap<>();
   private final Set<Key> expected = new HashSet<>();
   private final List<Wanted> passengers = new ArrayList<>();
+
+  /// Whether a batch has exceeded what a transaction on the snapshot can read.
+  private boolean hasLargeRows;
 
   /// @param concealment empty for a snapshot, whose reads no log records
   Requests(Source source, Optional<Concealment> concealment, Cost cost) {
@@ -80,9 +88,43 @@ final class Requests {
   ///
   /// @throws Rerun if a stamp is not the expected one
   List<Known> read(List<Wanted> searches) {
-    return searches.isEmpty() && unchecked.isEmpty()
-        ? List.of()
-        : source.with(tx -> read(tx, searches));
+    if (searches.isEmpty() && unchecked.isEmpty()) {
+      return List.of();
+    }
+    try {
+      return hasLargeRows ? readInParts(searches) : source.with(tx -> read(tx, searches));
+    } catch (PermanentException refused) {
+      if (concealment.isPresent() || hasLargeRows || !refused.isTransactionTooLarge()) {
+        throw refused;
+      }
+      hasLargeRows = true;
+      return read(searches);
+    }
+  }
+
+  /// Reads in as many transactions as the largest rows need. A snapshot lends any number of them.
+  private List<Known> readInParts(List<Wanted> searches) {
+    var pages = new ArrayList<Known>();
+    do {
+      List<Wanted> part =
+          searches.subList(pages.size(), Math.min(searches.size(), pages.size() + LARGE_ROWS_MAX));
+      int limit = LARGE_ROWS_MAX / Math.max(1, part.size());
+      List<Wanted> limited =
+          part.stream()
+              .map(
+                  one ->
+                      one.range().isPoint() || (one.limit() > 0 && one.limit() <= limit)
+                          ? one
+                          : new Wanted(one.range(), limit, one.reverse()))
+              .toList();
+      List<Known> found = source.with(tx -> read(tx, limited));
+      for (int i = 0; i < found.size(); i++) {
+        Known page = found.get(i);
+        boolean isCut = !limited.get(i).equals(part.get(i)) && page.rows().size() >= limit;
+        pages.add(isCut ? new Known(page.rows(), false) : page);
+      }
+    } while (pages.size() < searches.size());
+    return pages;
   }
 
   private List<Known> read(ReadTransaction tx, List<Wanted> searches) {
