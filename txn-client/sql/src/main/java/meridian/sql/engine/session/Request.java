@@ -23,11 +23,8 @@ sealed interface Request {
   record Utility(Statement statement) implements Request {}
 
   /// The modes that BEGIN or SET TRANSACTION names, as values of their settings.
-  record Modes(Optional<String> isolation, Optional<String> readOnly, Optional<String> deferrable) {
-    Modes(Optional<String> isolation, Optional<String> readOnly) {
-      this(isolation, readOnly, Optional.empty());
-    }
-  }
+  record Modes(
+      Optional<String> isolation, Optional<String> readOnly, Optional<String> deferrable) {}
 
   /// A statement that runs itself, also in a routine. A new one needs only a case in
   /// [RequestParser].

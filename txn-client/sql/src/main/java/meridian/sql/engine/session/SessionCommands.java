@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -125,15 +126,20 @@ final class SessionCommands {
 
   /// VACUUM, which can only analyze: the store removes old versions by itself.
   record Vacuum(List<List<String>> tables, boolean analyzes) implements Request.Action {
-    private static final Set<String> OPTIONS = Token.words("FULL FREEZE VERBOSE ANALYZE ANALYSE");
+    private static final Set<String> KEYWORDS = Token.words("FULL FREEZE VERBOSE ANALYZE ANALYSE");
+    private static final Set<String> OPTIONS =
+        Token.words(
+            "DISABLE_PAGE_SKIPPING SKIP_LOCKED INDEX_CLEANUP PROCESS_TOAST TRUNCATE PARALLEL");
 
     static Request parse(Tokens in) {
-      int start = in.index();
-      in.skipGroup();
-      while (in.peek().isAny(OPTIONS)) {
-        in.next();
+      var options = new ArrayList<String>();
+      if (in.is("(")) {
+        options.addAll(in.enclosedList(() -> option(in)));
       }
-      boolean analyzes = in.textSince(start).matches("(?s).*\\banaly[sz]e\\b(?! (false|off|0)).*");
+      while (in.peek().isAny(KEYWORDS)) {
+        options.add(in.next().key());
+      }
+      boolean analyzes = options.contains("ANALYZE") || options.contains("ANALYSE");
       List<List<String>> tables =
           in.isAtEnd()
               ? List.of()
@@ -144,6 +150,15 @@ final class SessionCommands {
                     return table;
                   });
       return new Vacuum(tables, analyzes);
+    }
+
+    /// Returns the name of an option, or an empty text if it is turned off.
+    private static String option(Tokens in) {
+      if (!in.peek().isAny(KEYWORDS) && !in.peek().isAny(OPTIONS)) {
+        throw in.expected("an option of VACUUM");
+      }
+      String name = in.next().key();
+      return !in.is(",") && !in.is(")") && in.next().value().matches("false|off|0") ? "" : name;
     }
 
     @Override

@@ -19,7 +19,7 @@ import meridian.sql.syntax.Token;
 
 /// The run-time parameters that the engine knows, with their defaults.
 enum Setting {
-  APPLICATION_NAME("application_name", "", text -> text),
+  APPLICATION_NAME("application_name", "", SettingValues::applicationName),
   BYTEA_OUTPUT("bytea_output", "hex", oneOf("hex", "escape")),
   CHECK_FUNCTION_BODIES("check_function_bodies", "on", SettingValues::bool),
   CLIENT_ENCODING("client_encoding", "UTF8", SettingValues::encoding),

@@ -1,5 +1,8 @@
 package meridian.sql.engine.session;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -14,12 +17,13 @@ import meridian.sql.copy.ClientEncoding;
 import meridian.sql.engine.time.Zones;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SqlError;
 
 /// Checks the values of each kind of [Setting], and returns them as SHOW writes them.
 final class SettingValues {
   private static final Pattern TIME =
-      Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d+)?)\\s*(ms|s|min|h|d|)\\s*");
+      Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d+)?)\\s*(us|ms|s|min|h|d|)\\s*");
   private static final List<Map.Entry<String, Long>> UNITS =
       List.of(
           Map.entry("d", 86_400_000L),
@@ -27,6 +31,10 @@ final class SettingValues {
           Map.entry("min", 60_000L),
           Map.entry("s", 1_000L),
           Map.entry("ms", 1L));
+
+  private static final List<String> SIZE_UNITS = List.of("B", "kB", "MB", "GB", "TB");
+  private static final Pattern SIZE =
+      Pattern.compile("\\s*(\\d{1,15}(?:\\.\\d+)?)\\s*([kMGT]?B)?\\s*");
 
   private SettingValues() {}
 
@@ -42,7 +50,8 @@ final class SettingValues {
             .mapToLong(Map.Entry::getValue)
             .findFirst()
             .orElse(1);
-    double millis = Math.rint(Double.parseDouble(parts.group(1)) * unit);
+    double count = Double.parseDouble(parts.group(1));
+    double millis = Math.rint(parts.group(2).equals("us") ? count / 1_000 : count * unit);
     if (millis > Integer.MAX_VALUE) {
       throw invalid(text, "at most 24 days");
     }
@@ -135,11 +144,25 @@ final class SettingValues {
     return text;
   }
 
+  /// Reads a size, which is in kilobytes unless it has a unit.
   static String memory(String text) {
-    if (!text.matches("\\d{1,10} *([kMGT]?B)?")) {
-      throw invalid(text, "a size, such as '64MB'");
+    Matcher parts = SIZE.matcher(text);
+    long kilobytes = 0;
+    if (parts.matches()) {
+      int power = parts.group(2) == null ? 0 : SIZE_UNITS.indexOf(parts.group(2)) - 1;
+      kilobytes = Math.round(Math.scalb(Double.parseDouble(parts.group(1)), 10 * power));
     }
-    return text;
+    if (kilobytes < 64 || kilobytes > Integer.MAX_VALUE) {
+      throw invalid(text, "a size from 64kB to 1TB, such as '64MB'");
+    }
+    int power = Long.numberOfTrailingZeros(kilobytes) / 10;
+    return (kilobytes >> (10 * power)) + SIZE_UNITS.get(power + 1);
+  }
+
+  /// Like PostgreSQL, it replaces each byte that is not printable ASCII.
+  static String applicationName(String text) {
+    return new String(Identifiers.truncated(text).getBytes(UTF_8), ISO_8859_1)
+        .replaceAll("[^ -~]", "?");
   }
 
   static String messageLevel(String text) {

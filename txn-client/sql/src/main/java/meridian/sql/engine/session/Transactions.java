@@ -130,7 +130,8 @@ final class Transactions {
     var modes =
         new Request.Modes(
             Optional.of(environment.settings.get(Setting.TRANSACTION_ISOLATION)),
-            Optional.of(environment.settings.get(Setting.TRANSACTION_READ_ONLY)));
+            Optional.of(environment.settings.get(Setting.TRANSACTION_READ_ONLY)),
+            Optional.of(environment.settings.get(Setting.TRANSACTION_DEFERRABLE)));
     end(commits, portal);
     if (end.chains()) {
       var _ = begin(new Request.Begin("", modes));

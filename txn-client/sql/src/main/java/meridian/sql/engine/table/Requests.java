@@ -1,7 +1,5 @@
 package meridian.sql.engine.table;
 
-import meridian.model.Limits;
-import meridian.client.PermanentException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,9 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import meridian.client.Known;
+import meridian.client.PermanentException;
 import meridian.client.ReadTransaction;
 import meridian.client.Wanted;
 import meridian.model.Key;
+import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.engine.tree.Relation;
 import meridian.txn.Entry;
@@ -27,7 +27,7 @@ final class Requests {
   }
 
   /// How many rows of any size one transaction can read.
-  private static final int LARGE_ROWS_MAX = (int) (Limits.TXN_READ_BYTES_MAX / Limits.VALUE_BYTES_MAX / 2);
+  private static final int LARGE_ROWS_MAX = Limits.TXN_READ_BYTES_MAX / Limits.VALUE_BYTES_MAX / 2;
 
   private final Source source;
   private final Cost cost;
