@@ -59,7 +59,7 @@ public final class HibernateConflicts implements ServiceContributor {
         TransactionCoordinatorOwner owner, Options options) {
       boolean isMeridian =
           owner.getJdbcSessionOwner() instanceof SharedSessionContractImplementor session
-              && session.getJdbcServices().getDialect() instanceof HibernateDialect;
+              && session.getJdbcServices().getDialect() instanceof HibernateBaseDialect;
       return super.buildTransactionCoordinator(isMeridian ? translating(owner) : owner, options);
     }
   }

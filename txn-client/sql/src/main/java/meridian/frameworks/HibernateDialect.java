@@ -1,63 +1,75 @@
 package meridian.frameworks;
 
-import java.util.Arrays;
-import org.hibernate.boot.model.TypeContributions;
-import org.hibernate.dialect.DatabaseVersion;
+import org.hibernate.Version;
+import org.hibernate.boot.model.FunctionContributions;
 import org.hibernate.dialect.Dialect;
-import org.hibernate.dialect.PostgreSQLDialect;
-import org.hibernate.dialect.PostgreSQLDriverKind;
+import org.hibernate.dialect.sql.ast.PostgreSQLSqlAstTranslator;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolver;
-import org.hibernate.service.ServiceRegistry;
-import org.hibernate.type.SqlTypes;
-import org.hibernate.type.descriptor.jdbc.LongVarbinaryJdbcType;
-import org.hibernate.type.descriptor.jdbc.LongVarcharJdbcType;
-import org.hibernate.type.descriptor.jdbc.VarbinaryJdbcType;
-import org.hibernate.type.descriptor.jdbc.spi.JdbcTypeRegistry;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
+import org.hibernate.sql.ast.SqlAstTranslator;
+import org.hibernate.sql.ast.SqlAstTranslatorFactory;
+import org.hibernate.sql.ast.spi.StandardSqlAstTranslatorFactory;
+import org.hibernate.sql.ast.tree.Statement;
+import org.hibernate.sql.ast.tree.expression.Expression;
+import org.hibernate.sql.exec.spi.JdbcOperation;
 import org.jspecify.annotations.Nullable;
 
-/// PostgreSQL's dialect, without the features that Meridian lacks. It uses only what Hibernate 6.6
-/// and 7 have in common.
-public final class HibernateDialect extends PostgreSQLDialect {
-  public HibernateDialect() {
-    // The kind PG_JDBC would make Hibernate use the classes of the application's own pgjdbc.
-    super(DatabaseVersion.make(15), PostgreSQLDriverKind.OTHER);
-  }
+/// The dialect for Hibernate 7.
+public final class HibernateDialect extends HibernateBaseDialect {
+  public HibernateDialect() {}
 
-  /// Stores `@Lob` attributes as `bytea` and `text`, since there are no large objects.
+  /// Keeps the locking clause in a query with an outer join. Hibernate 7.4 would otherwise lock the
+  /// rows with a second query, which fails for an entity with a JSON embeddable.
   @Override
-  public void contributeTypes(TypeContributions types, ServiceRegistry services) {
-    super.contributeTypes(types, services);
-    JdbcTypeRegistry registry = types.getTypeConfiguration().getJdbcTypeRegistry();
-    var text = new LongVarcharJdbcType(SqlTypes.LONG32VARCHAR);
-    registry.addDescriptor(SqlTypes.BLOB, new LongVarbinaryJdbcType(SqlTypes.LONG32VARBINARY));
-    registry.addDescriptor(SqlTypes.CLOB, text);
-    registry.addDescriptor(SqlTypes.NCLOB, text);
-    // Existing tables hold an `InetAddress` as bytes.
-    registry.addDescriptor(SqlTypes.INET, VarbinaryJdbcType.INSTANCE);
+  @SuppressWarnings("deprecation") // Hibernate's translator still asks this method
+  public boolean supportsOuterJoinForUpdate() {
+    return true;
   }
 
-  /// Existing tables hold an array or a list as a serialized object. `SqlTypes.ARRAY` selects an
-  /// SQL array.
   @Override
-  public int getPreferredSqlTypeCodeForArray() {
-    return SqlTypes.VARBINARY;
+  public void initializeFunctionRegistry(FunctionContributions contributions) {
+    super.initializeFunctionRegistry(contributions);
+    HibernateJson.register(contributions);
   }
 
-  /// Leaves out CREATE CAST. The driver sends strings without a type, so they need none.
   @Override
-  public String[] getCreateEnumTypeCommand(String name, String[] values) {
-    return Arrays.copyOf(super.getCreateEnumTypeCommand(name, values), 1);
+  public SqlAstTranslatorFactory getSqlAstTranslatorFactory() {
+    return new StandardSqlAstTranslatorFactory() {
+      @Override
+      protected <T extends JdbcOperation> SqlAstTranslator<T> buildTranslator(
+          SessionFactoryImplementor factory, Statement statement) {
+        return new Translator<>(factory, statement);
+      }
+    };
   }
 
-  /// Returns null: tables have no `ctid`, so an UPDATE or DELETE with a join matches rows by their
-  /// keys.
-  @Override
-  public @Nullable String rowId(String name) {
-    return null;
+  private static final class Translator<T extends JdbcOperation>
+      extends PostgreSQLSqlAstTranslator<T> {
+    Translator(SessionFactoryImplementor factory, Statement statement) {
+      super(factory, statement);
+    }
+
+    /// Keeps the digits of a decimal parameter. Hibernate would round the rate in `price * :rate`
+    /// to the scale of the price.
+    @Override
+    protected void renderCasted(Expression expression) {
+      var type = expression.getExpressionType();
+      if (isParameter(expression)
+          && type != null
+          && type.getJdbcTypeCount() == 1
+          && type.getSingleJdbcMapping().getJdbcType().isDecimal()) {
+        appendSql("cast(");
+        render(expression, SqlAstNodeRenderingMode.DEFAULT);
+        appendSql(" as numeric)");
+      } else {
+        super.renderCasted(expression);
+      }
+    }
   }
 
-  /// Chooses this dialect by the name of the product.
+  /// Chooses a dialect by the name of the product.
   public static final class Resolver implements DialectResolver {
     private static final long serialVersionUID = 1;
 
@@ -65,7 +77,12 @@ public final class HibernateDialect extends PostgreSQLDialect {
 
     @Override
     public @Nullable Dialect resolveDialect(DialectResolutionInfo info) {
-      return "Meridian".equals(info.getDatabaseName()) ? new HibernateDialect() : null;
+      if (!"Meridian".equals(info.getDatabaseName())) {
+        return null;
+      }
+      return Version.getVersionString().startsWith("6.")
+          ? new HibernateBaseDialect()
+          : new HibernateDialect();
     }
   }
 }

@@ -2,7 +2,6 @@ package meridian.frameworks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
@@ -44,8 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Tests HQL that means something different under Hibernate's H2 dialect than under its PostgreSQL
-/// dialect.
+/// Tests that HQL has the results that it has on PostgreSQL.
 @Tag("slow")
 class HqlTest extends Served {
   @Entity(name = "Task")
@@ -81,6 +79,7 @@ class HqlTest extends Served {
             .addAnnotatedClass(Task.class)
             .setProperty("hibernate.query.hql.json_functions_enabled", "true")
             .setProperty("hibernate.query.hql.xml_functions_enabled", "true")
+            .setProperty("hibernate.type.preferred_array_jdbc_type", "ARRAY")
             .setProperty("jakarta.persistence.jdbc.url", url)
             .setProperty("hibernate.hbm2ddl.auto", "create")
             .buildSessionFactory();
@@ -109,11 +108,6 @@ class HqlTest extends Served {
     assertEquals("[" + expected + "]", rows("select " + values + " from Task where id = 1"));
   }
 
-  private void refuses(String reason, String hql) {
-    String message = assertThrows(RuntimeException.class, () -> rows(hql)).getMessage();
-    assertTrue(message.contains(reason), message);
-  }
-
   @Test
   void durationsKeepFractionsAndCountWholeUnits() {
     String span = "(datetime 2021-01-04 00:10:00 - started)";
@@ -124,7 +118,7 @@ class HqlTest extends Served {
     gives("3", "(due + 3 day - due) by day");
     gives("2021-01-05T11:50, 2021-01-04", "started + 1.5 day, due + 1.5 day");
     gives("2021-01-04T00:10", "started + " + span);
-    gives("1, 0", "(date 2021-02-01 - due) by month, " + span + " by year");
+    gives("0, 0", "(date 2021-02-01 - due) by month, " + span + " by year");
     String ages =
         "select datediff(year, due, :now), datediff(day, due, :now) from Task where id = 1";
     var query = session.createQuery(ages, Object[].class);
@@ -141,7 +135,7 @@ class HqlTest extends Served {
         "overlay(name placing 'X' from 9), overlay(name placing 'X' from 2 for 0),"
             + " overlay(name placing '' from 2 for 1)");
     gives("a😀X, null", "overlay('a😀b' placing 'X' from 3), overlay(name placing 'X' from size)");
-    gives("[1,null], [1]", "json_array(id, size), json_array(id, size absent on null)");
+    gives("[1, null], [1]", "json_array(id, size), json_array(id, size absent on null)");
   }
 
   @Test
@@ -178,35 +172,35 @@ class HqlTest extends Served {
     try {
       return rows(hql);
     } catch (JDBCException failed) {
-      return "error";
+      return "0A000".equals(failed.getSQLState()) ? "refused" : "error";
     } catch (RuntimeException failed) {
-      return failed.toString().contains("Meridian does not support")
-          ? "refused"
-          : failed.toString();
+      return failed.toString();
     }
   }
 
   @Test
-  void anUpsertDoesNotShortenATextAndAnArrayIsNotSearched() {
+  void anUpsertDoesNotShortenATextAndAnArrayIsSearched() {
     var task = new Task();
     task.id = 1;
     task.token = new UUID(1, 2);
     task.tags = List.of("a");
     factory.inStatelessTransaction(s -> s.upsert(task));
     gives(task.token + ", [a]", "token, tags");
-    refuses("no arrays", "select id from Task where 'a' in tags");
-    refuses("no arrays", "select id from Task where array_contains(tags, 'a')");
+    assertEquals("[1]", rows("select id from Task where 'a' in tags"));
+    assertEquals("[1]", rows("select id from Task where array_contains(tags, 'a')"));
     task.name = "x".repeat(256);
     assertThrows(DataException.class, () -> factory.inStatelessTransaction(s -> s.upsert(task)));
   }
 
   @Test
-  void aLateralJoinIsRightOrRefused() {
+  void aLateralJoinSeesItsOuterRow() {
     String join =
         "select t.id, x.s from Task t join lateral (select %s from Task u where u.parent = t) x";
     assertEquals("[1, 5][1, 5]", rows(join.formatted("u.id i, u.size s")));
-    refuses("lateral", join.formatted("u.size s"));
-    refuses("lateral", join.formatted("u.id i, row_number() over (order by u.id) s"));
+    assertEquals("[1, 5][1, 5]", rows(join.formatted("u.size s")));
+    assertEquals(
+        "[1, 1][1, 2]",
+        rows(join.formatted("u.id i, row_number() over (order by u.id) s") + " order by x.s"));
   }
 
   @Test

@@ -11,7 +11,6 @@ import java.util.Map;
 import liquibase.Scope;
 import liquibase.command.CommandScope;
 import liquibase.database.jvm.JdbcConnection;
-import liquibase.exception.LiquibaseException;
 import liquibase.resource.DirectoryResourceAccessor;
 import meridian.sql.Local;
 import org.flywaydb.core.Flyway;
@@ -194,9 +193,8 @@ class MigrationsTest extends Served {
     assertEquals(
         "2024-01-01 08:00:00.123 10:00:00", Local.rows(c, "select b at time zone 'UTC', d from t"));
     assertThrows(SQLException.class, () -> Local.each(c, "insert into t(id) values (9)"));
-    String zoned =
-        "changes: [addColumn: {tableName: t, columns: [column: {name: z, type: timetz}]}]";
-    assertThrows(LiquibaseException.class, () -> change(zoned));
+    change("changes: [addColumn: {tableName: t, columns: [column: {name: z, type: timetz}]}]");
+    assertEquals("time with time zone", Local.rows(c, "select pg_typeof(z) from t"));
   }
 
   @Test

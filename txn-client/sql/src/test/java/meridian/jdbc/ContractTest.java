@@ -354,7 +354,7 @@ class ContractTest extends Cases {
             .start();
     String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, child.waitFor(), output);
-    assertTrue(output.contains("ok ok 53200, 300000 rows, 200 rows"), output);
+    assertTrue(output.contains("ok ok 53200, 25000 rows, 400 rows"), output);
   }
 
   /// Runs in a JVM that ends at its first OutOfMemoryError.
@@ -362,8 +362,8 @@ class ContractTest extends Cases {
     public static void main(String[] arguments) throws SQLException {
       try (var local = new Local(50);
           Connection c = local.connect()) {
-        String texts = "select repeat(x::text, 100) k from generate_series(1, 300000) x";
-        String wide = "select repeat('x', 1000000) || x from generate_series(1, 200) x";
+        String texts = "select repeat(x::text, 1000) k from generate_series(1, 25000) x";
+        String wide = "select repeat('x', 250000) || x from generate_series(1, 400) x";
         String states =
             String.join(
                 " ",

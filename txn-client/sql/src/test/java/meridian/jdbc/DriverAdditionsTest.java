@@ -85,7 +85,7 @@ class DriverAdditionsTest extends Cases {
                 return false;
               },
               _ -> false);
-      s.addBatch("insert into seen select 0 from t");
+      s.addBatch("insert into seen select 0 from t"); // its count changes, so no replay succeeds
       s.addBatch("insert into t values (2)");
       assertArrayEquals(new int[] {1, 1}, s.executeBatch());
       assertEquals("1", Local.rows(one, "select count(*) from seen"));
@@ -106,7 +106,7 @@ class DriverAdditionsTest extends Cases {
   void aConflictHasJdbcsClassAndTheStoresCause() throws SQLException {
     run("create table t(id int primary key)");
     c.setAutoCommit(false);
-    run("insert into t select count(*) + 5 from t");
+    run("select count(*) from t", "insert into t values (5)");
     try (Connection other = local.connect()) {
       Local.each(other, "insert into t values (1)");
     }

@@ -84,8 +84,8 @@ public final class SqlBench {
         "create table acc(id int primary key, n int)",
         "create table tag(id int primary key)",
         "create table entry(id int primary key, acc int references acc, tag int references tag)",
-        "insert into acc select x, x from system_range(0, 99)",
-        "insert into tag select x from system_range(0, 99)");
+        "insert into acc select x, x from generate_series(0, 99) x",
+        "insert into tag select x from generate_series(0, 99) x");
     for (int i = 0; i < 100; i++) {
       kv.put(key(i), Value.number(i));
     }
@@ -195,7 +195,8 @@ public final class SqlBench {
     }
     kv.batch(rows);
     executeAll(
-        sql, "insert into a select x, x, repeat('x', 40) from system_range(0, " + (ROWS - 1) + ")");
+        sql,
+        "insert into a select x, x, repeat('x', 40) from generate_series(0, " + (ROWS - 1) + ") x");
     executeAll(sql, "insert into b select id, b, name from a");
     Work scans =
         any -> {

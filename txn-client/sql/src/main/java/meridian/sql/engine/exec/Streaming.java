@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The operators that hold no rows, and the parts from which others are built.
 final class Streaming {
+  private static final int BATCH_BYTES_MAX = 8 << 20;
+
   private Streaming() {}
 
   static Operator values(Compiler compiler, Relation.Values values) {
@@ -43,12 +45,38 @@ final class Streaming {
     return new Operator() {
       @Override
       public Batches open(Frame frame) {
-        return map(input.open(frame), row -> Evaluator.all(values, row, frame));
+        return projected(input.open(frame), values, frame);
       }
 
       @Override
       public Batches first(long count, Frame frame) {
-        return map(input.first(count, frame), row -> Evaluator.all(values, row, frame));
+        return projected(input.first(count, frame), values, frame);
+      }
+    };
+  }
+
+  /// Ends a batch early if its computed texts are long, since no account limits a batch's memory.
+  private static Batches projected(Batches input, Evaluator[] values, Frame frame) {
+    return new Batches() {
+      private List<@Nullable Object[]> pending = List.of();
+      private int next;
+
+      @Override
+      public List<@Nullable Object[]> next(int max) {
+        if (next == pending.size()) {
+          pending = input.next(max);
+          next = 0;
+        }
+        var rows = new ArrayList<@Nullable Object[]>(Math.min(max, pending.size() - next));
+        long bytes = 0;
+        while (next < pending.size() && rows.size() < max && bytes < BATCH_BYTES_MAX) {
+          rows.add(Evaluator.all(values, pending.get(next++), frame));
+          for (Object value : rows.getLast()) {
+            bytes +=
+                (value instanceof String || value instanceof byte[]) ? Memory.sizeOf(value) : 0;
+          }
+        }
+        return rows;
       }
     };
   }

@@ -36,7 +36,7 @@ final class ByteaFunctions {
     rows.function("bit_count", BYTEA)
         .returns(INT8, bytes -> (long) BitSet.valueOf(bytes).cardinality());
     rows.function("position", BYTEA, BYTEA)
-        .returns(INT4, (bytes, part) -> latin(bytes).indexOf(latin(part)) + 1);
+        .returns(INT4, (bytes, part) -> new Substring(latin(part)).indexIn(latin(bytes), 0) + 1);
     rows.function("substr substring", BYTEA, INT4)
         .returns(BYTEA, (bytes, start) -> slice(bytes, start, Long.MAX_VALUE));
     rows.function("substr substring", BYTEA, INT4, INT4)
@@ -120,21 +120,29 @@ final class ByteaFunctions {
   }
 
   private static byte[] trimStart(byte[] bytes, byte[] set) {
-    String removed = latin(set);
+    BitSet removed = members(set);
     int start = 0;
-    while (start < bytes.length && removed.indexOf(Byte.toUnsignedInt(bytes[start])) >= 0) {
+    while (start < bytes.length && removed.get(Byte.toUnsignedInt(bytes[start]))) {
       start++;
     }
     return Arrays.copyOfRange(bytes, start, bytes.length);
   }
 
   private static byte[] trimEnd(byte[] bytes, byte[] set) {
-    String removed = latin(set);
+    BitSet removed = members(set);
     int end = bytes.length;
-    while (end > 0 && removed.indexOf(Byte.toUnsignedInt(bytes[end - 1])) >= 0) {
+    while (end > 0 && removed.get(Byte.toUnsignedInt(bytes[end - 1]))) {
       end--;
     }
     return Arrays.copyOf(bytes, end);
+  }
+
+  private static BitSet members(byte[] set) {
+    var members = new BitSet();
+    for (byte one : set) {
+      members.set(Byte.toUnsignedInt(one));
+    }
+    return members;
   }
 
   /// Returns the index of the byte that holds unit `n`, of which each byte has `perByte`.

@@ -13,6 +13,7 @@ import static meridian.sql.engine.types.TextType.VARCHAR;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
@@ -128,12 +129,14 @@ final class TextFunctions {
   private static void declareTrim(Rows rows, String name, boolean atStart, boolean atEnd) {
     Body.Binary<String, String, String> trim =
         (text, characters) -> {
+          var removed = new BitSet();
+          characters.codePoints().forEach(removed::set);
           int start = 0;
           int end = text.length();
-          while (atStart && start < end && characters.indexOf(text.codePointAt(start)) >= 0) {
+          while (atStart && start < end && removed.get(text.codePointAt(start))) {
             start = text.offsetByCodePoints(start, 1);
           }
-          while (atEnd && start < end && characters.indexOf(text.codePointBefore(end)) >= 0) {
+          while (atEnd && start < end && removed.get(text.codePointBefore(end))) {
             end = text.offsetByCodePoints(end, -1);
           }
           return text.substring(start, end);
@@ -223,7 +226,7 @@ final class TextFunctions {
   }
 
   private static int position(String text, String part) {
-    int index = text.indexOf(part);
+    int index = new Substring(part).indexIn(text, 0);
     return index < 0 ? 0 : text.codePointCount(0, index) + 1;
   }
 
@@ -245,9 +248,10 @@ final class TextFunctions {
   static List<String> split(String text, String delimiter) {
     var parts = new ArrayList<String>();
     int start = 0;
-    for (int end = text.indexOf(delimiter);
+    var search = new Substring(delimiter);
+    for (int end = search.indexIn(text, 0);
         end >= 0 && !delimiter.isEmpty();
-        end = text.indexOf(delimiter, start)) {
+        end = search.indexIn(text, start)) {
       parts.add(text.substring(start, end));
       start = end + delimiter.length();
     }
