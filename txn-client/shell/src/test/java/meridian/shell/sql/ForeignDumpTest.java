@@ -171,6 +171,18 @@ class ForeignDumpTest {
   }
 
   @Test
+  void aDeferrableUniqueKeyBecomesImmediate() throws IOException {
+    sql.run(
+        PG_DUMP
+            + """
+            CREATE TABLE public.t (a int);
+            ALTER TABLE ONLY public.t ADD CONSTRAINT k UNIQUE (a) DEFERRABLE INITIALLY DEFERRED;
+            """);
+    assertTrue(sql.errors().contains("line 3: skipped DEFERRABLE"), sql::errors);
+    assertRefused("insert into t values (1), (1)", "23505");
+  }
+
+  @Test
   void aForeignKeyMayReferenceAUniqueIndex() throws IOException {
     sql.run(
         """

@@ -78,7 +78,7 @@ public record ObjectTexts(BoundCatalog catalog) {
     }
     String names =
         view.columns().stream().map(Identifiers::quoteIdent).collect(Collectors.joining(", "));
-    return "SELECT %s FROM (%s) query (%1$s)".formatted(names, query);
+    return "select %s from (%s) query (%1$s)".formatted(names, query);
   }
 
   /// Returns the source of a function with the present names of its types.
