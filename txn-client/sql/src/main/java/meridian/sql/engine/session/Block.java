@@ -318,6 +318,7 @@ final class Block {
     hasFailed = true;
     if (savepoints.isEmpty()) {
       leaveStore();
+      environment.locks.keepTransactionHolds(0);
     }
   }
 
