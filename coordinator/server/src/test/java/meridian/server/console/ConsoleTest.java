@@ -1,5 +1,7 @@
 package meridian.server.console;
 
+import meridian.sql.syntax.SqlError;
+import java.util.Arrays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
@@ -258,6 +259,9 @@ class ConsoleTest {
         Statement statement = connection.createStatement()) {
       statement.execute("create table t (id int primary key)");
       statement.execute("insert into t values (1)");
+      statement.execute("create sequence s");
+      statement.execute(
+          "create function wipe() returns int language sql as 'delete from t; select 1'");
     }
     for (String write :
         List.of(
@@ -266,11 +270,42 @@ class ConsoleTest {
             "drop table t",
             "commit; delete from t returning id",
             "select 1; commit; delete from t",
-            "select * from old table (delete from t)",
+            "with gone as (delete from t returning id) select * from gone",
+            "select wipe()",
+            "select nextval('s')",
+            "select setval('s', 9)",
+            "select set_config('transaction_read_only', 'off', true), nextval('s')",
+            "select * into copied from t",
+            "do 'begin delete from t; end'",
             "explain analyze delete from t")) {
-      assertThrows(SQLException.class, () -> ReadOnlyQuery.run(database, write), write);
+      assertThrows(SqlError.class, () -> ReadOnlyQuery.run(database, write), write);
     }
     assertEquals(
         List.of(List.of("1")), read("sql", JsonObject.of("text", "select id from t")).rows());
+    assertEquals(
+        List.of(List.of("f")), ReadOnlyQuery.run(database, "select is_called from s").rows());
+  }
+
+  @Test
+  @Tag("slow")
+  void queriesHaveTheResultsAndTextsOfPsql() throws Exception {
+    try (Connection connection = MeridianDriver.connect(database);
+        Statement statement = connection.createStatement()) {
+      statement.execute("create table customer (id int primary key, born date, doc jsonb)");
+      statement.execute("insert into customer values (1, '2000-01-01', '{}'), (2, null, '{\"k\": 1}')");
+    }
+    String sql =
+        """
+        select id, born, 'NULL', doc ? 'k', '\\xdeadbeef'::bytea, array['a, b', 'c'], 1e20::float8,
+          timestamptz '2024-01-01 12:00+02',
+          (select schemaname from pg_tables where tablename = 'customer')
+        from customer order by born desc limit 1""";
+    assertEquals(
+        List.of(
+            Arrays.asList("2", null, "NULL", "t", "\\xdeadbeef", "{\"a, b\",c}", "1e+20", "2024-01-01 10:00:00+00", "public")),
+        read("sql", JsonObject.of("text", sql)).rows());
+    Rows many = ReadOnlyQuery.run(database, "select generate_series(1, 201)");
+    assertEquals(200, many.rows().size());
+    assertTrue(many.isTruncated());
   }
 }
