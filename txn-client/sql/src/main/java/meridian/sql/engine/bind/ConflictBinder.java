@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import meridian.sql.engine.former.FormerKeys;
 import static java.util.Objects.requireNonNull;
 
 import java.util.List;
@@ -96,7 +97,7 @@ record ConflictBinder(Target target, Scope scope) {
             .map(term -> Scalars.conjuncts(scalars.condition(term.value(), "WHERE")))
             .orElse(List.of());
     List<IndexDefinition> candidates =
-        unique.stream().filter(index -> Set.copyOf(terms(index).keys()).equals(keys)).toList();
+        unique.stream().filter(index -> areSame(terms(index).keys(), keys)).toList();
     List<Integer> implied =
         candidates.stream()
             .filter(
@@ -114,6 +115,13 @@ record ConflictBinder(Target target, Scope scope) {
             SqlState.INVALID_COLUMN_REFERENCE.error(
                 "there is no unique or exclusion constraint matching the ON CONFLICT specification"))
         : implied;
+  }
+
+  private static boolean areSame(List<Scalar> stored, Set<Scalar> written) {
+    return stored.stream()
+            .allMatch(key -> written.stream().anyMatch(one -> FormerKeys.standsFor(key, one)))
+        && written.stream()
+            .allMatch(one -> stored.stream().anyMatch(key -> FormerKeys.standsFor(key, one)));
   }
 
   private static Scalar key(Statement.Term key, ScalarBinder scalars) {

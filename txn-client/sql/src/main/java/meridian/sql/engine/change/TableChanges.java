@@ -1,5 +1,8 @@
 package meridian.sql.engine.change;
 
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.tree.TableDescription;
+import java.util.Objects;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Arrays;
@@ -95,11 +98,36 @@ final class TableChanges {
   Optional<StoredRow> update(StoredRow old, @Nullable Object[] values, List<Integer> assigned) {
     writer.lock(old);
     Optional<StoredRow> row =
-        beforeRow(Event.UPDATE, assigned, old.values(), values)
+        beforeRow(Event.UPDATE, assigned, old.values(), withOnUpdate(old, values, assigned))
             .map(writer::complete)
             .map(complete -> writer.update(unchanged(old), complete));
     row.ifPresent(_ -> afterRow(Event.UPDATE, assigned, Optional.of(old), row));
     return row;
+  }
+
+  /// Applies the ON UPDATE of each column that is not assigned, if the row changes.
+  private @Nullable Object[] withOnUpdate(
+      StoredRow old, @Nullable Object[] values, List<Integer> assigned) {
+    TableDescription table = writer.table().description();
+    List<TableDescription.OnUpdate> updates = table.rules().get().updates();
+    if (updates.isEmpty()
+        || assigned.stream()
+            .allMatch(i -> areSame(table.columns().get(i).field(), old.values()[i], values[i]))) {
+      return values;
+    }
+    @Nullable Object[] row = values.clone();
+    for (TableDescription.OnUpdate update : updates) {
+      if (!assigned.contains(update.position())) {
+        row[update.position()] = update.value().apply(context);
+      }
+    }
+    return row;
+  }
+
+  private static boolean areSame(Field column, @Nullable Object old, @Nullable Object value) {
+    return old != null && value != null && column.type().isComparable()
+        ? column.type().erased().equal(old, value)
+        : Objects.equals(old, value);
   }
 
   /// Returns the old row, unless a trigger skips the change.

@@ -21,6 +21,9 @@ public abstract sealed class Jsonb implements Json<Jsonb> {
   private static final Comparator<String> KEY_ORDER =
       Comparator.comparingInt(Jsonb::utf8Length).thenComparing(TextType.TEXT);
 
+  /// The text from which a whole value was loaded, or null. See [JsonbType#storedText].
+  @Nullable String stored;
+
   public static Jsonb parse(String text) {
     return JsonReader.parse(text);
   }

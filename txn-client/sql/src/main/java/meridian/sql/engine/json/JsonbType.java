@@ -56,16 +56,28 @@ public final class JsonbType extends Type<Jsonb> {
     return JsonbOrder.hash(value);
   }
 
-  /// Stores the text without the spaces between its tokens.
+  /// Returns the text that a row holds for a value. A new value has no spaces between its tokens. A
+  /// loaded one keeps its text, because earlier releases did not normalize it, and their indexes
+  /// can depend on it.
+  public String storedText(Jsonb value) {
+    String loaded = value.stored;
+    return loaded != null ? loaded : STRING_OR_SPACE.matcher(value.toString()).replaceAll("$1");
+  }
+
   @Override
   public void store(TupleWriter out, Jsonb value, int modifier) {
-    String compact = STRING_OR_SPACE.matcher(value.toString()).replaceAll("$1");
-    out.bytes(compact.getBytes(StandardCharsets.UTF_8));
+    out.bytes(storedText(value).getBytes(StandardCharsets.UTF_8));
   }
 
   @Override
   public Jsonb load(TupleReader in, int modifier) {
-    return Jsonb.parse(new String(in.bytes(), StandardCharsets.UTF_8));
+    String text = new String(in.bytes(), StandardCharsets.UTF_8);
+    Jsonb value = Jsonb.parse(text);
+    // The other kinds have one text, and shared instances.
+    if (!value.kind().isScalar() || value.kind() == Json.Kind.NUMBER) {
+      value.stored = text;
+    }
+    return value;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package meridian.sql.engine.plan;
 
+import meridian.sql.engine.former.FormerKeys;
 import static java.util.Objects.requireNonNull;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
@@ -56,11 +57,11 @@ public final class Indexes {
         Relation.concat(scan.table().indexes(), List.copyOf(computed(scan).keySet()))) {
       if (predicate(scan, index).stream().allMatch(one -> Implications.follows(one, conditions))) {
         List<Scalar> keys = keys(scan, index);
-        Access.Search whole = Restriction.search(keys, common);
+        Access.Search whole = search(keys, common);
         options.add(with(scan, new Access(index, List.of(whole))));
         for (List<List<Restriction>> alternatives : disjunctions) {
           List<Access.Search> searches =
-              alternatives.stream().map(one -> Restriction.search(keys, one)).toList();
+              alternatives.stream().map(one -> search(keys, one)).toList();
           if (!searches.contains(whole)) {
             options.add(with(scan, new Access(index, searches)));
           }
@@ -68,6 +69,20 @@ public final class Indexes {
       }
     }
     return options;
+  }
+
+  /// An equality also restricts the key of an upgraded index that has the former results.
+  private static Access.Search search(List<Scalar> keys, List<Restriction> restrictions) {
+    var all = new ArrayList<>(restrictions);
+    for (Scalar key : keys) {
+      for (Restriction one : key instanceof Scalar.Call ? restrictions : List.<Restriction>of()) {
+        if (one.test() == Restriction.Test.EQUAL || one.test() == Restriction.Test.ANY) {
+          FormerKeys.candidates(key, one.key(), one.value())
+              .ifPresent(values -> all.add(new Restriction(key, Restriction.Test.ANY, values)));
+        }
+      }
+    }
+    return Restriction.search(keys, all);
   }
 
   /// Reads another index for some alternatives of an OR, if that costs less than the chosen scan.

@@ -1,61 +1,70 @@
 package meridian.sql.engine.schema;
 
+import static meridian.sql.engine.json.JsonType.JSON;
+import static meridian.sql.engine.json.JsonbType.JSONB;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.FloatType.FLOAT4;
 import static meridian.sql.engine.types.FloatType.FLOAT8;
+import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.NumericType.NUMERIC;
 import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
+import meridian.sql.engine.former.FormerJson;
+import meridian.sql.engine.former.FormerNumbers;
+import meridian.sql.engine.former.FormerPatterns;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.Overload;
-import meridian.sql.engine.types.Context;
-import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.json.Json;
+import meridian.sql.engine.json.JsonText;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
 
-/// Functions with H2's results where those are not PostgreSQL's. The checks, generated columns and
-/// indexes of formats 1 to 4 call them, to keep their meaning.
+/// Declares the functions with which upgraded definitions keep their results. Stored texts and
+/// dumps call them by these names.
 final class FormerFunctions {
   private static final List<Overload> ALL =
       List.of(
-          text("former_lower", TEXT, value -> value.toLowerCase(Locale.ROOT)),
-          text("former_upper", TEXT, value -> value.toUpperCase(Locale.ROOT)),
-          text(FormerStrings.FUNCTION, TEXT, FormerStrings::unescaped),
-          text("former_text", FLOAT4, Object::toString),
-          text("former_text", FLOAT8, Object::toString),
-          text(
-              "former_text",
-              NUMERIC,
-              value ->
-                  (value instanceof BigDecimal finite ? finite.stripTrailingZeros() : value)
-                      .toString()),
+          function("lower", TEXT, call -> call.get(0, TEXT).toLowerCase(Locale.ROOT), TEXT),
+          function("upper", TEXT, call -> call.get(0, TEXT).toUpperCase(Locale.ROOT), TEXT),
+          function("left", TEXT, call -> call.get(0, TEXT).substring(0, units(call)), TEXT, INT4),
+          function("right", TEXT, FormerFunctions::right, TEXT, INT4),
+          function("text", TEXT, call -> call.get(0, FLOAT4).toString(), FLOAT4),
+          function("text", TEXT, call -> call.get(0, FLOAT8).toString(), FLOAT8),
+          function("text", TEXT, call -> text(call.get(0, NUMERIC)), NUMERIC),
+          function("matches", BOOL, FormerPatterns::matches, TEXT, TEXT, TEXT),
+          function("replace", TEXT, FormerPatterns::replace, TEXT, TEXT, TEXT, TEXT),
+          function("like", BOOL, FormerPatterns::like, TEXT, TEXT, TEXT, BOOL),
+          function("json", JSON, call -> new JsonText(JSONB.storedText(call.get(0, JSONB))), JSONB),
           function(
-              "former_matches",
-              List.of(TEXT, TEXT, TEXT),
-              BOOL,
-              (Body.General<?>) FormerFunctions::matches));
+              "text", TEXT, call -> FormerJson.text(call.get(0, JSON), call.get(1, BOOL)), JSON, BOOL),
+          function("member", TEXT, FormerFunctions::member, TEXT, JSON, BOOL),
+          function("divide", NUMERIC, FormerFunctions::divide, NUMERIC, NUMERIC, INT4),
+          function("quotient", NUMERIC, FormerFunctions::quotient, NUMERIC, NUMERIC, INT4),
+          function("rounded_power", NUMERIC, FormerFunctions::power, NUMERIC, NUMERIC, NUMERIC),
+          function(
+              "power", FLOAT8, call -> Math.pow(call.get(0, FLOAT8), call.get(1, FLOAT8)), FLOAT8, FLOAT8));
 
   private FormerFunctions() {}
 
   static List<Overload> named(List<String> name) {
+    if (name.getLast().equals("meridian_convention")) {
+      throw SqlError.unsupported(
+          "meridian_convention, with which a dump of release 0.5.0 asks for H2's result,",
+          "delete that name from the dump, to accept PostgreSQL's result");
+    }
     return ALL.stream().filter(one -> name.equals(List.of(one.name()))).toList();
   }
 
-  private static <T> Overload text(String name, Type<T> parameter, Body.Unary<T, String> body) {
-    return function(name, List.of(parameter), TEXT, body);
-  }
-
-  private static Overload function(
-      String name, List<Type<?>> parameters, Type<?> result, Body body) {
+  private static <R> Overload function(
+      String name, Type<R> result, Body.General<R> body, Type<?>... parameters) {
     return new Overload(
         Overload.Kind.FUNCTION,
-        name,
-        parameters,
+        "former_" + name,
+        List.of(parameters),
         result,
         Overload.Volatility.IMMUTABLE,
         true,
@@ -65,51 +74,38 @@ final class FormerFunctions {
         body);
   }
 
-  /// Searches a text for a regular expression in Java's syntax, with the flags `i`, `c`, `n` and
-  /// `m`.
-  private static boolean matches(Call call) {
-    Pattern pattern =
-        call.memoized(
-            List.of(call.get(1, TEXT), call.get(2, TEXT)),
-            key -> compile(key.getFirst(), key.getLast()));
-    return pattern.matcher(new Cancelable(call.get(0, TEXT), call.context())).find();
+  /// Returns how many UTF-16 code units LEFT or RIGHT keeps.
+  private static int units(Call call) {
+    return Math.clamp(call.get(1, INT4), 0, call.get(0, TEXT).length());
   }
 
-  private static Pattern compile(String pattern, String flags) {
-    try {
-      return Pattern.compile(
-          pattern,
-          Pattern.UNICODE_CASE
-              | (flags.lastIndexOf('i') > flags.lastIndexOf('c') ? Pattern.CASE_INSENSITIVE : 0)
-              | (flags.contains("n") ? Pattern.DOTALL : 0)
-              | (flags.contains("m") ? Pattern.MULTILINE : 0));
-    } catch (PatternSyntaxException invalid) {
-      throw SqlState.INVALID_REGULAR_EXPRESSION.error(
-          "invalid regular expression: %s", invalid.getDescription());
-    }
+  private static String right(Call call) {
+    String text = call.get(0, TEXT);
+    return text.substring(text.length() - units(call));
   }
 
-  /// Java's matcher can take exponential time, during which it only reads characters.
-  private record Cancelable(String text, Context context) implements CharSequence {
-    @Override
-    public char charAt(int index) {
-      context.checkCanceled();
-      return text.charAt(index);
-    }
+  private static String text(Number value) {
+    return (value instanceof BigDecimal finite ? finite.stripTrailingZeros() : value).toString();
+  }
 
-    @Override
-    public int length() {
-      return text.length();
-    }
+  /// Takes PostgreSQL's result of `->>`, the member as it is stored, and whether to add spaces.
+  private static String member(Call call) {
+    JsonText member = call.get(1, JSON);
+    return member.kind() == Json.Kind.STRING
+        ? call.get(0, TEXT)
+        : FormerJson.text(member, call.get(2, BOOL));
+  }
 
-    @Override
-    public CharSequence subSequence(int start, int end) {
-      return text.subSequence(start, end);
-    }
+  private static Number divide(Call call) {
+    return FormerNumbers.divide(call.get(0, NUMERIC), call.get(1, NUMERIC), call.get(2, INT4));
+  }
 
-    @Override
-    public String toString() {
-      return text;
-    }
+  private static Number quotient(Call call) {
+    return FormerNumbers.quotient(call.get(0, NUMERIC), call.get(1, NUMERIC), call.get(2, INT4));
+  }
+
+  private static Number power(Call call) {
+    return FormerNumbers.roundPower(
+        call.get(0, NUMERIC), call.get(1, NUMERIC), call.get(2, NUMERIC));
   }
 }

@@ -25,7 +25,6 @@ import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
-import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.TriggerSource;
 import org.jspecify.annotations.Nullable;
@@ -164,11 +163,6 @@ public final class TableRules {
     var defaults = new TreeMap<Integer, Scalar>();
     var generated = new TreeMap<Integer, Scalar>();
     for (TableDescription.Column column : description.columns()) {
-      if (column.stored().onUpdate().isPresent()) {
-        throw SqlError.unsupported(
-            "ON UPDATE of the column " + column.field().name() + " of " + table.name(),
-            "remove it with ALTER COLUMN ... DROP DEFAULT, and create a trigger");
-      }
       boolean isGenerated = column.stored().filling() instanceof Filling.Generated;
       if (!isGenerated && SchemaChangeGuards.isGuard(column.stored().name())) {
         // No statement sees this column yet, so new rows get the value of the old ones.
@@ -187,7 +181,21 @@ public final class TableRules {
           .filter(IndexExpressions::hasEntries)
           .ifPresent(terms -> indexes.put(index.number(), index(terms)));
     }
-    return new TableDescription.Rules(defaults, generated, checks(), indexes, triggers());
+    return new TableDescription.Rules(defaults, generated, checks(), indexes, triggers(), updates());
+  }
+
+  private List<TableDescription.OnUpdate> updates() {
+    return description.columns().stream()
+        .flatMap(column -> column.stored().onUpdate().map(sql -> update(column, sql)).stream())
+        .toList();
+  }
+
+  private TableDescription.OnUpdate update(TableDescription.Column column, String sql) {
+    var value =
+        new RowExpression(bind(catalog, description, sql, Optional.of(column.field())), List.of());
+    return new TableDescription.OnUpdate(
+        description.position(column.stored().place()),
+        context -> value.evaluate(new Object[0], context));
   }
 
   private List<TableDescription.Check> checks() {

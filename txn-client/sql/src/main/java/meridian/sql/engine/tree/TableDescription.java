@@ -1,5 +1,8 @@
 package meridian.sql.engine.tree;
 
+import org.jspecify.annotations.Nullable;
+import meridian.sql.engine.types.Context;
+import java.util.function.Function;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,14 +39,20 @@ public record TableDescription(
   /// @param checks in the order in which they are checked, which is that of their names
   /// @param indexes the partial and expression indexes that have entries, by their numbers
   /// @param triggers the enabled triggers, in the order of their names
+  /// @param updates what an update sets without naming it
   public record Rules(
       Map<Integer, Scalar> defaults,
       Map<Integer, Scalar> generated,
       List<Check> checks,
       Map<Integer, ComputedIndex> indexes,
-      List<Trigger> triggers) {
-    public static final Rules NONE = new Rules(Map.of(), Map.of(), List.of(), Map.of(), List.of());
+      List<Trigger> triggers,
+      List<OnUpdate> updates) {
+    public static final Rules NONE = new Rules(Map.of(), Map.of(), List.of(), Map.of(), List.of(), List.of());
   }
+
+  /// The value that a column gets whenever other columns of its row change. Only an earlier release
+  /// can have defined it.
+  public record OnUpdate(int position, Function<Context, @Nullable Object> value) {}
 
   /// A CHECK constraint.
   public record Check(String name, Scalar condition) {}

@@ -1,8 +1,9 @@
 package meridian.sql.engine.upgrade;
 
+import java.util.stream.Stream;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -84,15 +85,8 @@ class FormerText {
           when FormerCalls.isLibraryCall(call, "(array|inet)_compare")
               && call.arguments().size() == 3 ->
           infix(print(call.arguments().get(1)), sign, print(call.arguments().getLast()));
-      // H2 has folded the key of a JSON constant into the bytes of its text.
-      case Expr.Infix(_, String sign, Expr.Call key, Expr.Literal(_, Token bytes))
-          when key.name().equals("meridian_json_key") && bytes.category() == Token.Category.BYTES ->
-          infix(
-              print(key),
-              sign,
-              Token.literal(
-                      new String(HexFormat.of().parseHex(bytes.value()), StandardCharsets.UTF_8))
-                  + "::jsonb");
+      case Expr.Infix infix when comparesJsonKeys(infix) ->
+          infix(ofJsonKey(infix.left()), infix.operator(), ofJsonKey(infix.right()));
       case Expr.Infix(_, String operator, Expr left, Expr right) ->
           infix(print(left), operator, print(right));
       case Expr.Logical logical ->
@@ -127,6 +121,26 @@ class FormerText {
       case Expr.Star _, Expr.Member _, Expr.Default _, Expr.Exact _ ->
           throw untranslatable(expression);
     };
+  }
+
+  /// Whether an operator tests two JSON values for equality by their canonical texts.
+  static boolean comparesJsonKeys(Expr.Infix infix) {
+    return infix.operator().matches("=|<>|IS.*")
+        && Stream.of(infix.left(), infix.right())
+            .anyMatch(one -> one instanceof Expr.Call call && call.name().equals("meridian_json_key"));
+  }
+
+  /// H2 has replaced the key of a constant by its bytes.
+  private String ofJsonKey(Expr key) {
+    String value =
+        switch (key) {
+          case Expr.Literal(_, Token token) when token.category() == Token.Category.BYTES ->
+              Token.literal(new String(HexFormat.of().parseHex(token.value()), UTF_8));
+          case Expr.Call call when call.name().equals("meridian_json_key") ->
+              print(call.arguments().getFirst());
+          default -> print(key);
+        };
+    return "(" + value + ")::jsonb";
   }
 
   static String infix(String left, String operator, String right) {

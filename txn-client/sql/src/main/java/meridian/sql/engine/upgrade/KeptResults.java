@@ -9,7 +9,6 @@ import static meridian.sql.engine.types.TextType.VARCHAR;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +36,7 @@ final class KeptResults extends FormerText {
       Set.of("=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "IS NOT DISTINCT FROM");
   private static final Set<String> ON_TEXTS =
       Token.words(
-          "substr split_part strpos char_length length octet_length trim btrim ltrim rtrim replace meridian_left meridian_right meridian_substring");
+          "substr split_part strpos char_length length octet_length trim btrim ltrim rtrim replace lpad rpad repeat md5 reverse starts_with translate meridian_left meridian_right meridian_substring");
   private static final Set<String> ON_NUMBERS = Token.words("mod bitand bitor bitxor");
   private static final Set<String> ON_DECIMALS =
       Token.words("floor ceiling ceil round trunc truncate");
@@ -48,7 +47,17 @@ final class KeptResults extends FormerText {
   /// The most digits that every `double precision` keeps.
   private static final int FLOAT_DIGITS = 15;
 
+  /// The functions of the old engine's library that have PostgreSQL's results.
+  private static final String SAME_IN_LIBRARY =
+      "float[-+*/]|float_to_whole|inet|cidr|network_\\w+|host|masklen|family|like|bytea_like|element"
+          + "|md5|split_part|strpos|starts_with|translate|reverse|[blr]trim|num_(non)?nulls"
+          + "|array_(length|contains_all|contained|overlap)|json_exists_(any|all)";
+
+  /// The formats of TO_CHAR that have only numbers of a fixed width.
+  private static final String PLAIN_FORMAT = "(YYYY|MM|DD|HH24|MI|SS|[-/:. ])+";
+
   private final Function<String, Scalar> binder;
+  private final KeptJson json = new KeptJson(this);
 
   /// @param binder binds a translated part
   KeptResults(Names names, Function<String, Scalar> binder) {
@@ -63,6 +72,10 @@ final class KeptResults extends FormerText {
 
   @Override
   String translate(Expr expression) {
+    Optional<KeptJson.Member> member = KeptJson.Member.of(expression);
+    if (member.isPresent()) {
+      return json.print(member.get());
+    }
     return switch (expression) {
       case Expr.Literal _,
           Expr.Name _,
@@ -71,6 +84,8 @@ final class KeptResults extends FormerText {
           Expr.Ambiguous _,
           Expr.Keyword _ ->
           super.translate(expression);
+      case Expr.Test test when test.predicate().matches("IS (NOT )?NULL") ->
+          "(" + json.printLoosely(test.operand()) + " " + test.predicate() + ")";
       case Expr.Test test -> checked(test, !test.predicate().contains("JSON"));
       case Expr.Between range when !range.isSymmetric() ->
           infix(
@@ -89,6 +104,15 @@ final class KeptResults extends FormerText {
                       .map(value -> areAlike(Relation.concat(List.of(value), choice.tests())))
                       .orElse(true));
       case Expr.Quantified test when test.set() instanceof Expr.Array array -> anyOf(test, array);
+      case Expr.Quantified test when type(test.set()) instanceof ArrayType array ->
+          checked(
+              test,
+              test.operator().matches("=|<>")
+                  && (array.element().equals(type(test.operand()))
+                      || (array.element().category() == Category.STRING && isText(test.operand()))));
+      case Expr.Subscript element -> checked(element, type(element.operand()) instanceof ArrayType);
+      case Expr.Array array -> checked(array, areAlike(array.elements()));
+      case Expr.Infix infix when FormerText.comparesJsonKeys(infix) -> super.translate(infix);
       case Expr.Infix infix -> operation(infix);
       case Expr.Cast cast -> cast(cast);
       case Expr.Call call -> call(call);
@@ -112,8 +136,16 @@ final class KeptResults extends FormerText {
     return super.translate(expression);
   }
 
-  private Type<?> type(Expr value) {
-    return binder.apply(print(value)).type().base();
+  Scalar bound(Expr value) {
+    return binder.apply(print(value));
+  }
+
+  Type<?> type(Expr value) {
+    return bound(value).type().base();
+  }
+
+  boolean isJson(Expr value) {
+    return type(value).name().startsWith("json");
   }
 
   private boolean isExact(Expr value) {
@@ -152,6 +184,12 @@ final class KeptResults extends FormerText {
   /// H2 compared a float with an exact number as the decimal number that it prints.
   private String comparison(Expr left, String operator, Expr right) {
     boolean isEquality = operator.equals("=") || operator.equals("<>") || operator.startsWith("IS");
+    if (isEquality && Stream.of(left, right).allMatch(this::isJson)) {
+      return infix(json.text(left, false), operator, json.text(right, false));
+    }
+    if (isEquality && KeptJson.Member.of(left).isPresent() && KeptJson.isWord(right)) {
+      return infix(json.printLoosely(left), operator, print(right));
+    }
     // Enums and addresses were compared as texts, unless a function gave their order.
     if (areAlike(List.of(left, right))
         && (isEquality
@@ -194,7 +232,7 @@ final class KeptResults extends FormerText {
   }
 
   /// A float with all its digits, of which PostgreSQL's own cast keeps only 15.
-  private String decimal(Expr value) {
+  String decimal(Expr value) {
     return isFloat(value) ? "former_text(" + print(value) + ")::numeric" : print(value);
   }
 
@@ -206,34 +244,53 @@ final class KeptResults extends FormerText {
       return comparison(left, operator, right);
     }
     boolean areExact = isExact(left) && isExact(right);
-    boolean areDoubles = type(left).equals(FLOAT8) && type(right).equals(FLOAT8);
+    boolean areDoubles =
+        Stream.of(left, right).anyMatch(one -> type(one).equals(FLOAT8))
+            && Stream.of(left, right).allMatch(one -> type(one).name().matches("float8|int[24]"));
+    // H2 combined a float with a wider exact number as the decimal number that it prints.
+    boolean areDecimals =
+        !areDoubles
+            && Stream.of(left, right).allMatch(one -> isExact(one) || type(one).equals(FLOAT8));
+    if (areDecimals && !areExact && operator.matches("[-+*]")) {
+      return infix(decimal(left), operator, decimal(right));
+    }
     return switch (operator) {
       case "||" -> infix(text(left), operator, text(right));
-      case "~~" -> checked(infix, isText(left) && isText(right));
+      case "~~", "~~*" -> like(operator, left, right, "'\\'");
       case "+", "-" ->
           checked(
               infix,
               areExact
                   || areDoubles
-                  || (type(left).name().equals("timestamp")
-                      && type(right).category() == Category.TIMESPAN
-                      && right.uncast() instanceof Expr.Literal));
+                  || isShift(left, right));
       case "*" -> checked(infix, areExact || areDoubles);
       case "%" -> checked(infix, areExact);
-      // The engines round other quotients to different scales.
       case "/" ->
-          checked(
-              infix,
-              areDoubles
-                  || (type(left) instanceof IntegerType && type(right) instanceof IntegerType)
-                  || (areExact
-                      && number(right)
-                          .filter(
-                              one ->
-                                  one.stripTrailingZeros().unscaledValue().equals(BigInteger.ONE))
-                          .isPresent()));
+          areDecimals && !Stream.of(left, right).allMatch(one -> type(one) instanceof IntegerType)
+              ? new KeptQuotients(this).print(left, right)
+              : checked(infix, areExact || areDoubles);
       default -> throw untranslatable(operator);
     };
+  }
+
+  /// H2 gave each day of an instant 24 hours, whatever the session's time zone.
+  private boolean isShift(Expr time, Expr interval) {
+    return type(interval).category() == Category.TIMESPAN
+        && interval.uncast() instanceof Expr.Literal(_, Token text)
+        && (type(time).name().equals("timestamp")
+            || (type(time).name().equals("timestamptz") && text.value().matches("-?0 .*")));
+  }
+
+  /// In H2, `_` matched half of a character beyond U+FFFF.
+  private String like(String operator, Expr text, Expr pattern, String escape) {
+    boolean isSame =
+        operator.equals("~~")
+            && pattern.uncast() instanceof Expr.Literal(_, Token token)
+            && !token.value().matches("(?s).*_.*|.*[^%\\p{Alnum}]");
+    return isSame
+        ? "(%s LIKE %s ESCAPE %s)".formatted(text(text), text(pattern), escape)
+        : "former_like(%s, %s, %s, %s)"
+            .formatted(text(text), text(pattern), escape, operator.equals("~~*"));
   }
 
   private String cast(Expr.Cast cast) {
@@ -243,6 +300,9 @@ final class KeptResults extends FormerText {
       return super.translate(cast);
     }
     Field type = target(cast.type());
+    if (type.type().name().equals("jsonb") && isJson(cast.operand())) {
+      return print(cast.operand());
+    }
     if (type.type() instanceof IntegerType
         && cast.operand() instanceof Expr.Infix(_, String sign, Expr left, Expr right)
         && sign.equals("-")
@@ -265,6 +325,13 @@ final class KeptResults extends FormerText {
     if (target.category() == Category.STRING) {
       return text(value);
     }
+    // Where both engines accept a text, they read the same value from it.
+    if (isText(value) && target.name().matches("int[248]|numeric|float8|bool|uuid")) {
+      return "(" + json.printLoosely(value) + ")::" + target.sqlName();
+    }
+    if (isJson(value) && target.name().equals("jsonb")) {
+      return "(" + print(value) + ")::jsonb";
+    }
     if (isFloat(value) && target instanceof IntegerType) {
       return "floor(" + decimal(value) + " + 0.5)";
     }
@@ -285,6 +352,9 @@ final class KeptResults extends FormerText {
     if (isText(value)) {
       return print(value);
     }
+    if (isJson(value)) {
+      return json.text(value, false);
+    }
     if (type.equals(BOOL)) {
       return "upper(" + print(value) + "::text)";
     }
@@ -299,6 +369,7 @@ final class KeptResults extends FormerText {
         || type instanceof IntegerType
         || type.category() == Category.ENUM
         || type.name().equals("uuid")
+        || type.name().equals("bpchar")
         || type.name().equals("date")) {
       return "(" + print(value) + ")::text";
     }
@@ -316,18 +387,28 @@ final class KeptResults extends FormerText {
     return type.equals(BOOL) || isFloat(value) ? "(" + print(value) + ")::text" : text(value);
   }
 
-  /// The functions of the old engine's library have PostgreSQL's results, for the values that both
-  /// engines hold alike.
   private String libraryCall(Expr.Call call) {
     List<Expr> arguments = call.arguments().subList(1, call.arguments().size());
-    if (FormerCalls.isLibraryCall(call, "scalar_text")) {
-      return plainText(arguments.getFirst());
-    }
-    return checked(
-        call,
-        FormerCalls.isLibraryCall(
-            call,
-            "float[-+*/]|float_to_whole|inet|cidr|network_\\w+|host|masklen|family|like|element|md5|split_part|strpos|starts_with|translate|reverse"));
+    Expr first = arguments.getFirst();
+    Expr last = arguments.getLast();
+    return switch (FormerCalls.constant(call)) {
+      case "scalar_text" -> plainText(first);
+      case "json_output" -> json.text(first, true);
+      case "json_enclose_scalar" -> print(first);
+      case "ilike" ->
+          "(former_lower(%s) LIKE former_lower(%s) ESCAPE %s)"
+              .formatted(text(first), text(arguments.get(1)), text(last));
+      case "float_pow" -> power(first, last);
+      // The zeros make PostgreSQL compute more digits than are kept.
+      case "power" ->
+          "former_rounded_power(power(%s + 0.%s, %s), %1$s, %3$s)"
+              .formatted(decimal(first), "0".repeat(50), decimal(last));
+      default -> checked(call, FormerCalls.isLibraryCall(call, SAME_IN_LIBRARY));
+    };
+  }
+
+  private String power(Expr base, Expr exponent) {
+    return "former_power((%s)::float8, (%s)::float8)".formatted(print(base), print(exponent));
   }
 
   private String call(Expr.Call call) {
@@ -335,7 +416,8 @@ final class KeptResults extends FormerText {
     String name = call.name();
     if (arguments.isEmpty() || call.layout().isPresent()) {
       return checked(
-          call, name.equals("trim") && arguments.size() == 1 && isText(arguments.getFirst()));
+          call, name.matches("trim|substring") && !arguments.isEmpty() && isText(arguments.getFirst())
+              && (arguments.size() == 1 || print(arguments.getLast()).equals("1")) && arguments.size() <= 2);
     }
     Expr first = arguments.getFirst();
     return switch (name) {
@@ -346,6 +428,31 @@ final class KeptResults extends FormerText {
                   text(first),
                   text(arguments.get(1)),
                   arguments.size() > 2 ? text(arguments.getLast()) : "''");
+      case "regexp_replace" ->
+          "former_replace(%s, %s, %s, %s)"
+              .formatted(
+                  text(first),
+                  text(arguments.get(1)),
+                  text(arguments.get(2)),
+                  arguments.size() > 3 ? text(arguments.getLast()) : "''");
+      case "~~", "~~*" -> like(name, first, arguments.get(1), text(arguments.getLast()));
+      case "left", "right" ->
+          "former_%s(%s, %s)".formatted(name, text(first), print(arguments.getLast()));
+      case "locate" -> checked(call, arguments.size() == 2 && arguments.stream().allMatch(this::isText));
+      case "power" -> power(first, arguments.getLast());
+      case "meridian_json_get" -> json.get(first, arguments.getLast());
+      case "meridian_json_contains", "meridian_json_equal", "json_typeof", "jsonb_typeof", "json_array_length", "jsonb_array_length" ->
+          checked(call, arguments.stream().allMatch(this::isJson));
+      case "meridian_local_time", "meridian_in_zone" ->
+          checked(call, print(arguments.getLast()).matches("'(?i:UTC|GMT|\\p{Alpha}+/[\\p{Alpha}_/]+)'"));
+      case "to_char" ->
+          type(first).name().matches("date|timestamp")
+                  && arguments.size() == 2
+                  && print(arguments.getLast()).matches("'" + PLAIN_FORMAT + "'")
+              ? "to_char((%s)::timestamp, %s)".formatted(print(first), print(arguments.getLast()))
+              : checked(call, false);
+      case "datediff" ->
+          checked(call, FormerCalls.constant(call).equalsIgnoreCase("DAY") && arguments.stream().skip(1).allMatch(one -> type(one).name().matches("date|timestamp")));
       case "concat", "concat_ws" ->
           arguments.stream().map(this::text).collect(Collectors.joining(", ", name + "(", ")"));
       case "coalesce", "nullif", "greatest", "least" -> checked(call, areAlike(arguments));
@@ -384,6 +491,8 @@ final class KeptResults extends FormerText {
           checked(
               call,
               (ON_TEXTS.contains(name) && isText(first))
+                  || (name.matches("length|rpad") && type(first).name().equals("bpchar"))
+                  || (name.matches("(octet_)?length") && type(first).name().equals("bytea"))
                   || (ON_NUMBERS.contains(name) && arguments.stream().allMatch(this::isExact))
                   || (ON_DECIMALS.contains(name) && type(first).equals(NUMERIC)));
     };

@@ -1,5 +1,8 @@
 package meridian.sql.engine.upgrade;
 
+import meridian.sql.catalog.DatabaseId;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
@@ -47,10 +50,33 @@ public final class Upgrade {
   private static final Pattern PRESENT =
       Pattern.compile("(?i)'\\s*(now|today|tomorrow|yesterday)\\b");
 
+  /// The most databases whose last translations are remembered.
+  private static final int REMEMBERED_MAX = 64;
+
+  /// Each session loads the definitions, but a process need translate them only once.
+  private static final Map<DatabaseId, Translation> REMEMBERED = new ConcurrentHashMap<>();
+
+  private record Translation(Catalog stored, Catalog result) {}
+
   private BoundCatalog catalog;
 
   public Upgrade(Catalog stored) {
     catalog = new BoundCatalog(stored, SearchPath.DEFAULT, Signatures.INSTANCE);
+    Translation known = REMEMBERED.get(stored.database());
+    if (known != null && known.stored.equals(stored)) {
+      catalog = catalog.with(known.result);
+      return;
+    }
+    translate(stored);
+    if (!stored.former().isEmpty()) {
+      if (REMEMBERED.size() >= REMEMBERED_MAX) {
+        REMEMBERED.clear();
+      }
+      REMEMBERED.put(stored.database(), new Translation(stored, catalog()));
+    }
+  }
+
+  private void translate(Catalog stored) {
     change(
         one ->
             switch (one) {

@@ -68,7 +68,8 @@ public final class UpgradeReport {
   }
 
   private void renamed(String kind, String name, String old, String owner) {
-    if (!name.equals(old)) {
+    // H2 chose such a name for a constraint that was declared without one.
+    if (!name.equals(old) && !old.matches("CONSTRAINT_\\p{XDigit}+")) {
       findings.add(
           new Finding(
               kind + " " + name + owner,
