@@ -64,6 +64,9 @@ final class RequestParser {
     if (in.is("SET", "CONSTRAINTS") || in.is("SHOW", "GRANTS")) {
       return shared(0, tokens.size() - 1);
     }
+    if (in.take("CHECK", "UPGRADE")) {
+      return new UpgradeCheck();
+    }
     String verb = in.next().key();
     return switch (verb) {
       case "BEGIN" -> {

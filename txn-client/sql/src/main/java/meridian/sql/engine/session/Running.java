@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.engine.upgrade.UpgradeReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -160,6 +161,9 @@ final class Running extends Planning implements Definer.Step {
   public void define(Catalog changed) {
     Catalog before = state.catalog;
     state.catalog = FormatGate.store(environment.kv, transaction(), before, changed);
+    if (!before.former().isEmpty() && state.catalog.former().isEmpty()) {
+      UpgradeReport.of(before).forEach(finding -> notice("NOTICE", finding.notice()));
+    }
     GrantTransfers.record(transaction(), before, changed);
     state.hasDefined = true;
     changed.all(Definition.Dropped.class).stream()

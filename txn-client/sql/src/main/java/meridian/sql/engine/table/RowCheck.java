@@ -187,8 +187,8 @@ final class RowCheck {
     if (left == null || right == null) {
       return left == null && right == null;
     }
-    // Equal numbers can differ in their scale, and a type such as json has no equality.
-    return field.type().category() == Category.NUMERIC
+    // Equal numbers and documents can be stored differently, and json has no equality.
+    return field.type().category() == Category.NUMERIC || field.type().base().name().equals("jsonb")
         ? field.type().erased().equal(left, right)
         : Arrays.equals(stored(field, left), stored(field, right));
   }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.upgrade;
 
+import meridian.sql.syntax.SqlError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,12 @@ import meridian.sql.syntax.Identifiers;
 /// Lists what the [Upgrade] of a catalog has renamed, and what it could not translate.
 public final class UpgradeReport {
   /// @param remedy the statements that correct it, or else an instruction
-  public record Finding(String object, String finding, String remedy) {}
+  public record Finding(String object, String finding, String remedy) {
+    public SqlError notice() {
+      return new SqlError("00000", "upgrade of " + object + ": " + finding)
+          .with(SqlError.Part.HINT, remedy);
+    }
+  }
 
   private static final String UNWRITABLE = "rows cannot be written, because it has H2's SQL: ";
 

@@ -48,7 +48,7 @@ class KeptResultsTest {
         table.columnNamed("g").map(g -> g.type().equals("DECFLOAT") ? "trim_scale(g)" : "g").orElse("0");
     String query = "select id, %s from %s order by id".formatted(generated, name);
     String rows = client.rows(query);
-    List<String> keys = keys(store.stored(catalog, name));
+    List<String> keys = ReleasedStore.keys(store.stored(catalog, name));
     assertEquals(List.of(), store.problems(name));
 
     client.each("delete from " + name);
@@ -60,10 +60,6 @@ class KeptResultsTest {
                   .formatted(name, Recorder.SAMPLE_COLUMNS, sample, id));
     }
     assertEquals(rows, client.rows(query));
-    assertEquals(keys, keys(store.stored(catalog, name)));
-  }
-
-  private static List<String> keys(List<String> entries) {
-    return entries.stream().map(entry -> entry.substring(0, entry.indexOf('='))).toList();
+    assertEquals(keys, ReleasedStore.keys(store.stored(catalog, name)));
   }
 }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.released;
 
+import meridian.sql.catalog.TableKeys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -68,14 +69,20 @@ final class ReleasedStore implements AutoCloseable {
 
   /// Returns all rows and index entries of a table, in all its tablespaces, as `key=value`.
   List<String> stored(Catalog catalog, String table) {
-    return catalog.table(table).orElseThrow().keys().all().stream()
+    TableKeys keys = catalog.table(table).orElseThrow().keys();
+    return keys.all().stream()
         .flatMap(range -> kv().scan(range).list().stream())
+        .filter(entry -> !keys.stamps().contains(entry.key()))
         .map(
             entry ->
                 HEX.formatHex(entry.key().unsafeBytes())
                     + "="
                     + HEX.formatHex(entry.value().unsafeBytes()))
         .toList();
+  }
+
+  static List<String> keys(List<String> entries) {
+    return entries.stream().map(entry -> entry.substring(0, entry.indexOf('='))).toList();
   }
 
   /// Returns what CHECK TABLE finds wrong.

@@ -1,0 +1,264 @@
+package meridian.sql.engine.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.engine.Client;
+import meridian.sql.engine.upgrade.UpgradeReport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Uses the definitions that release 0.5.0 has stored, before and after their conversion.
+@Tag("slow")
+class UpgradeTest {
+  private final ReleasedStore store = new ReleasedStore("definitions");
+  private final Client client = store.client;
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private void convertIf(boolean converts) {
+    if (converts) {
+      store.finishUpgrade();
+      client.each("create table trigger_of_conversion()");
+      assertEquals(Set.of(), store.catalog().former());
+    }
+  }
+
+  private String rows(String sql, String prefix) {
+    return client.rows(sql.replace("X_", prefix));
+  }
+
+  private String state(String sql, String prefix) {
+    return client.state(sql.replace("X_", prefix));
+  }
+
+  private static List<String> sorted(String rows) {
+    return Stream.of(rows.split(";", -1)).sorted().toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void viewsDefaultsAndDomainsHavePostgresResults(boolean converts) {
+    convertIf(converts);
+    for (String prefix : Recorder.PREFIXES) {
+      assertEquals(
+          "7|abc|ok|{\"a\": []}|t|t|4.50|1|{1,2}|10.0.0.1",
+          rows(
+              "insert into X_app.d default values returning id, c, m, j, u is not null, at = now(), x, s, a, ip",
+              prefix));
+      assertEquals("23514", state("insert into X_app.d(c) values ('bad')", prefix));
+      for (String view : store.statements("create view X_v\\d+ .*")) {
+        String[] parts = view.substring("create view ".length()).split(" as ", 2);
+        String expected = rows(parts[1], prefix);
+        assertNotEquals("", expected, view);
+        assertEquals(sorted(expected), sorted(rows("select * from " + parts[0], prefix)), view);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void namesOfJdbcStayReachableWithoutQuotes(boolean converts) {
+    assertTrue(client.rows("check upgrade").contains("table j_customer|renamed from j_Customer"));
+    convertIf(converts);
+    for (String prefix : Recorder.PREFIXES) {
+      assertEquals(
+          "Bo|Low|2|t",
+          rows(
+              "insert into X_Customer(CustomerId, FullName, \"Order\") values (2, ' Bo ', 1) returning FullName, Grade::X_Level, NameLength, Ticket < nextval('X_Tickets')",
+              prefix));
+      assertEquals("23514", state("insert into X_Customer values (3, '')", prefix));
+      assertEquals("1|ADA;2|BO", rows("select CustomerId, Loud from X_Names order by 1", prefix));
+      assertEquals("X", rows("select X_Shout(Word => 'x')", prefix));
+      assertEquals("ok", state("delete from X_Customer where FullName = 'Ada'", prefix));
+      assertEquals("0", rows("select count(*) from X_Sale", prefix));
+      assertEquals("ok", state("drop index X_ByName", prefix));
+      assertEquals("ok", state("alter table X_Customer drop constraint X_NameGiven", prefix));
+      assertEquals("ok", state("alter table X_Sale drop constraint X_SaleBuyer", prefix));
+      assertEquals("ok", state("drop trigger X_TidyName on X_Customer", prefix));
+    }
+  }
+
+  @Test
+  void aConvertedNameIsNotFoldedAgain() {
+    convertIf(true);
+    client.each("alter table j_customer rename to \"j_Customer\"");
+    try (var other = new Client(store.kv())) {
+      assertEquals("1", other.rows("select count(*) from \"j_Customer\""));
+      assertEquals("42P01", other.state("select * from j_Customer"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"j_", "p_", "c_"})
+  void anIndexOnLowerServesSearchesAndConflicts(String prefix) {
+    for (String search :
+        List.of(
+            "1 lower(mail) = 'ada@mail.org'",
+            "2 lower(mail) = 'iris@mail.org'",
+            "3 lower(mail) = lower('ΟΔΟΣ')",
+            "4 upper(mail) = 'STRAßE'",
+            "5 lower(mail) in ('user5', 'User6')")) {
+      String[] parts = search.split(" ", 2);
+      assertEquals(parts[0], rows("select id from X_login where " + parts[1], prefix));
+      assertTrue(client.cost().rowsScanned() <= 2, search);
+    }
+    assertEquals("", rows("select id from X_login where upper(mail) = 'STRASSE'", prefix));
+    assertEquals(
+        "1|1",
+        rows(
+            "insert into X_login values (99, 'ADA@mail.org', 0) on conflict (lower(mail)) do update set n = 1 returning id, n",
+            prefix));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onUpdateSetsAColumnWhenOthersChange(boolean converts) {
+    convertIf(converts);
+    String update = "update j_touched set %s where id = %d returning changes, at > '2001-01-01'";
+    assertEquals("1|t", client.rows(update.formatted("note = 'new'", 1)));
+    assertEquals("0|f", client.rows(update.formatted("note = 'b'", 2)));
+    assertEquals("0|t", client.rows(update.formatted("note = 'new', changes = changes", 3)));
+  }
+
+  @Test
+  void timesKeepTheirNanoseconds() {
+    client.each("update j_fine set n = n + 10", "insert into j_fine(at, n) values ('2021-01-01', 3)");
+    assertEquals(
+        "2020-01-02 03:04:05.123456788|∅|∅|12;"
+            + "2020-01-02 03:04:05.123456789|1969-12-31 23:59:59.000000001+00|03:04:05.00000001|11;"
+            + "2021-01-01 00:00:00|∅|∅|3",
+        client.rows("select * from j_fine order by at"));
+    assertEquals(List.of(), store.problems("j_fine"));
+    client.each("delete from j_fine");
+    assertEquals(List.of(), store.stored(store.catalog(), "j_fine"));
+  }
+
+  private List<UpgradeReport.Finding> leftovers() {
+    return UpgradeReport.of(store.catalog()).stream()
+        .filter(one -> one.object().contains(" j_") && !one.finding().startsWith("renamed"))
+        .toList();
+  }
+
+  @Test
+  void whatCannotBeTranslatedIsNamedAndTheRowsStayReadable() {
+    assertEquals(
+        List.of("constraint j_round of j_odd", "constraint j_sounds of j_odd", "index j_odd_sine", "view j_hashed"),
+        leftovers().stream().map(UpgradeReport.Finding::object).sorted().toList());
+    assertEquals("1|Ada", client.rows("select * from j_odd where sin(id) > 0"));
+    assertEquals("0A000", client.state("select * from j_hashed"));
+    assertEquals("0A000", client.state("insert into j_odd values (3, 'Bo')"));
+
+    store.finishUpgrade();
+    List<String[]> remedies =
+        leftovers().stream()
+            .filter(one -> one.remedy().contains("; "))
+            .map(one -> one.remedy().split("; ", -1))
+            .toList();
+    client.each("alter table j_odd drop constraint j_sounds");
+    remedies.forEach(remedy -> client.each(remedy[0]));
+    remedies.forEach(remedy -> client.each(remedy[1]));
+    client.each("create or replace view j_hashed as select id h from j_odd");
+    assertEquals("ok", client.state("insert into j_odd values (3, 'Bo')"));
+    assertEquals("23514", client.state("insert into j_odd values (2, 'Cy')"));
+    assertEquals(List.of(), leftovers());
+    assertEquals(List.of(), store.problems("j_odd"));
+  }
+
+  @Test
+  void untilTheUpgradeIsFinishedAChangeKeepsFormat4OrIsRefused() {
+    var wrong = new ArrayList<String>();
+    for (String change :
+        List.of(
+            "0A000 create table n(id int default 1)",
+            "0A000 create table n(id serial)",
+            "0A000 create table n(id int check (id > 0))",
+            "0A000 create table n(span interval)",
+            "0A000 create table n(clock timetz)",
+            "0A000 create table n(doc jsonb primary key)",
+            "0A000 create table n(c p_code)",
+            "0A000 create table n(a int, \"A\" int)",
+            "0A000 create table \"P_T\"(a int)",
+            "0A000 create view n as select 1",
+            "0A000 create function n() returns int language sql as 'select 1'",
+            "0A000 create domain n as int",
+            "0A000 create index on p_t(lower(t))",
+            "0A000 create index on p_t(n) include (p)",
+            "0A000 create trigger n after insert on p_t for each row execute function p_tidy()",
+            "0A000 create or replace view p_v0 as select id, t, m from p_t",
+            "0A000 alter table p_t rename to n",
+            "0A000 alter table p_t rename n to other",
+            "0A000 alter table p_customer rename fullname to other",
+            "0A000 alter table p_touched alter changes set default 5",
+            "0A000 alter table p_odd rename id to other",
+            "ok create table plain(id bigint generated by default as identity primary key, name varchar(9) not null unique, m p_mood, at timestamptz, price numeric(8,2), t int references p_t)",
+            "ok alter table plain rename to simple",
+            "ok alter table p_t add added text[]",
+            "ok create index on p_t(n, day)",
+            "ok create index on j_customer(ticket)",
+            "ok comment on table p_customer is 'text'",
+            "ok alter type p_mood add value 'angry'",
+            "ok create sequence numbers",
+            "ok create schema more",
+            "ok truncate p_t, simple",
+            "ok truncate j_customer cascade",
+            "ok drop view p_v1",
+            "ok drop table simple")) {
+      String[] parts = change.split(" ", 2);
+      Catalog before = store.catalog();
+      String state = client.state(parts[1]);
+      if (!state.equals(parts[0]) || store.catalog().equals(before) == state.equals("ok")) {
+        wrong.add(change + ": " + state);
+      }
+    }
+    assertEquals(List.of(), wrong);
+    assertEquals(Set.of(4L), Set.copyOf(formats().stream().map(one -> Math.max(one, 4)).toList()));
+    for (TableDefinition table : store.catalog().all(TableDefinition.class)) {
+      assertTrue(table.expressions().noneMatch(StoredSql::isCurrent), table.name());
+    }
+    assertEquals("Ada|ADA", client.rows("insert into j_customer values (1, ' Ada') returning fullname, j_shout(fullname)"));
+  }
+
+  private List<Long> formats() {
+    return store.catalog().definitions().values().stream()
+        .filter(one -> !(one instanceof Definition.Dropped))
+        .map(one -> store.kv().get(SqlKeyLayout.definition(one.number())).orElseThrow())
+        .map(value -> new TupleReader(value.unsafeBytes()).integer())
+        .toList();
+  }
+
+  /// An earlier driver notices a new definition only by its table's stamp.
+  @Test
+  void theFirstChangeAfterTheUpgradeConvertsAndStampsEveryDefinition() {
+    store.finishUpgrade();
+    client.each("insert into p_t(id) values (9)");
+    assertTrue(formats().stream().allMatch(format -> format <= 4));
+    client.each("create table n(id serial)");
+    assertEquals(Set.of(5L), Set.copyOf(formats()));
+    Catalog converted = store.catalog();
+    for (TableDefinition table : converted.all(TableDefinition.class)) {
+      assertEquals(
+          Value.number(converted.version()),
+          store.kv().get(table.keys().stamps().getFirst()).orElseThrow(),
+          table.name());
+    }
+  }
+}
