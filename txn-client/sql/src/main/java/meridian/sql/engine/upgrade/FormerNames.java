@@ -1,5 +1,6 @@
 package meridian.sql.engine.upgrade;
 
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -107,10 +108,12 @@ final class FormerNames {
             .allMatch(declared -> declared.type().isEmpty());
   }
 
+  /// Whether a table has or uses a name that was quoted only to keep its case.
   private static boolean hasCapitals(TableDefinition table) {
     return table.columns().stream()
-        .map(column -> table.name() + column.name())
-        .anyMatch(text -> !text.equals(Ascii.toLowerCase(text)));
+        .flatMap(column -> Stream.of(table.name(), column.name(), column.declared().userType().orElse("")))
+        .flatMap(name -> Stream.of(name.split("\\.", -1)))
+        .anyMatch(name -> !name.equals(folded(name)));
   }
 
   private String name(TableDefinition table) {

@@ -118,7 +118,7 @@ class StoredRowsTest {
       case List<?> all -> all.stream().map(StoredRowsTest::json).collect(Collectors.joining(",", "[", "]"));
       case Number number when !Double.isFinite(number.doubleValue()) -> json(number.toString());
       case String text ->
-          '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\0", "\\u0000").replace("\1", "\\u0001") + '"';
+          '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\0", "\\u0000").replace("\1", "\\u0001").replace("😀", "\\uD83D\\uDE00") + '"';
       default -> value.toString();
     };
   }
