@@ -1,7 +1,5 @@
 package meridian.server.console;
 
-import meridian.sql.syntax.SqlError;
-import java.util.Arrays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +38,7 @@ import meridian.runtime.grpc.NodeServer;
 import meridian.server.NodeStarter;
 import meridian.server.host.HostedNode;
 import meridian.server.http.HttpApi;
+import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -292,7 +292,8 @@ class ConsoleTest {
     try (Connection connection = MeridianDriver.connect(database);
         Statement statement = connection.createStatement()) {
       statement.execute("create table customer (id int primary key, born date, doc jsonb)");
-      statement.execute("insert into customer values (1, '2000-01-01', '{}'), (2, null, '{\"k\": 1}')");
+      statement.execute(
+          "insert into customer values (1, '2000-01-01', '{}'), (2, null, '{\"k\": 1}')");
     }
     String sql =
         """
@@ -302,7 +303,16 @@ class ConsoleTest {
         from customer order by born desc limit 1""";
     assertEquals(
         List.of(
-            Arrays.asList("2", null, "NULL", "t", "\\xdeadbeef", "{\"a, b\",c}", "1e+20", "2024-01-01 10:00:00+00", "public")),
+            Arrays.asList(
+                "2",
+                null,
+                "NULL",
+                "t",
+                "\\xdeadbeef",
+                "{\"a, b\",c}",
+                "1e+20",
+                "2024-01-01 10:00:00+00",
+                "public")),
         read("sql", JsonObject.of("text", sql)).rows());
     Rows many = ReadOnlyQuery.run(database, "select generate_series(1, 201)");
     assertEquals(200, many.rows().size());

@@ -1,6 +1,5 @@
 package meridian.sql.engine.bind;
 
-import meridian.sql.engine.former.FormerKeys;
 import static java.util.Objects.requireNonNull;
 
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.engine.former.FormerKeys;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;

@@ -1,13 +1,11 @@
 package meridian.sql.engine.change;
 
-import meridian.sql.engine.types.Field;
-import meridian.sql.engine.tree.TableDescription;
-import java.util.Objects;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,7 +16,9 @@ import meridian.sql.engine.table.RowWriter;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.table.StoredRow;
+import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.tree.Trigger;
+import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.TriggerSource.Event;
 import org.jspecify.annotations.Nullable;

@@ -36,7 +36,9 @@ public final class FormerPatterns {
         BACK_REFERENCE
             .matcher(call.get(2, TEXT))
             .replaceAll(found -> Matcher.quoteReplacement(reference(found.group(), matcher)));
-    return flags.contains("g") ? matcher.replaceAll(replacement) : matcher.replaceFirst(replacement);
+    return flags.contains("g")
+        ? matcher.replaceAll(replacement)
+        : matcher.replaceFirst(replacement);
   }
 
   private static String reference(String special, Matcher matcher) {

@@ -1,6 +1,5 @@
 package meridian.sql.engine.plan;
 
-import meridian.sql.engine.former.FormerKeys;
 import static java.util.Objects.requireNonNull;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.former.FormerKeys;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Access;
 import meridian.sql.engine.tree.ChangeableTable;

@@ -40,13 +40,21 @@ final class FormerFunctions {
           function("like", BOOL, FormerPatterns::like, TEXT, TEXT, TEXT, BOOL),
           function("json", JSON, call -> new JsonText(JSONB.storedText(call.get(0, JSONB))), JSONB),
           function(
-              "text", TEXT, call -> FormerJson.text(call.get(0, JSON), call.get(1, BOOL)), JSON, BOOL),
+              "text",
+              TEXT,
+              call -> FormerJson.text(call.get(0, JSON), call.get(1, BOOL)),
+              JSON,
+              BOOL),
           function("member", TEXT, FormerFunctions::member, TEXT, JSON, BOOL),
           function("divide", NUMERIC, FormerFunctions::divide, NUMERIC, NUMERIC, INT4),
           function("quotient", NUMERIC, FormerFunctions::quotient, NUMERIC, NUMERIC, INT4),
           function("rounded_power", NUMERIC, FormerFunctions::power, NUMERIC, NUMERIC, NUMERIC),
           function(
-              "power", FLOAT8, call -> Math.pow(call.get(0, FLOAT8), call.get(1, FLOAT8)), FLOAT8, FLOAT8));
+              "power",
+              FLOAT8,
+              call -> Math.pow(call.get(0, FLOAT8), call.get(1, FLOAT8)),
+              FLOAT8,
+              FLOAT8));
 
   private FormerFunctions() {}
 

@@ -181,7 +181,8 @@ public final class TableRules {
           .filter(IndexExpressions::hasEntries)
           .ifPresent(terms -> indexes.put(index.number(), index(terms)));
     }
-    return new TableDescription.Rules(defaults, generated, checks(), indexes, triggers(), updates());
+    return new TableDescription.Rules(
+        defaults, generated, checks(), indexes, triggers(), updates());
   }
 
   private List<TableDescription.OnUpdate> updates() {

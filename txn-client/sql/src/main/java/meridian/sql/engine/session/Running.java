@@ -1,6 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.engine.upgrade.UpgradeReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +23,7 @@ import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.engine.upgrade.FormatGate;
+import meridian.sql.engine.upgrade.UpgradeReport;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 

@@ -18,8 +18,7 @@ record UpgradeCheck() implements Request.Action {
   @Override
   public StatementResult run(Utilities.Host host) {
     Catalog stored =
-        host.database()
-            .reading(ReadOptions.STRICT, host.environment().options.database()::catalog);
+        host.database().reading(ReadOptions.STRICT, host.environment().options.database()::catalog);
     return Utilities.table(
         "CHECK UPGRADE",
         fields(),

@@ -1,18 +1,18 @@
 package meridian.sql.engine.tree;
 
-import org.jspecify.annotations.Nullable;
-import meridian.sql.engine.types.Context;
-import java.util.function.Function;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
+import org.jspecify.annotations.Nullable;
 
 /// A stored table with the engine's types and bound expressions.
 ///
@@ -47,7 +47,8 @@ public record TableDescription(
       Map<Integer, ComputedIndex> indexes,
       List<Trigger> triggers,
       List<OnUpdate> updates) {
-    public static final Rules NONE = new Rules(Map.of(), Map.of(), List.of(), Map.of(), List.of(), List.of());
+    public static final Rules NONE =
+        new Rules(Map.of(), Map.of(), List.of(), Map.of(), List.of(), List.of());
   }
 
   /// The value that a column gets whenever other columns of its row change. Only an earlier release

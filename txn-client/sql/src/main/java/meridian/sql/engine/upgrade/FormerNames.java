@@ -1,12 +1,12 @@
 package meridian.sql.engine.upgrade;
 
-import java.util.stream.Stream;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
@@ -111,7 +111,9 @@ final class FormerNames {
   /// Whether a table has or uses a name that was quoted only to keep its case.
   private static boolean hasCapitals(TableDefinition table) {
     return table.columns().stream()
-        .flatMap(column -> Stream.of(table.name(), column.name(), column.declared().userType().orElse("")))
+        .flatMap(
+            column ->
+                Stream.of(table.name(), column.name(), column.declared().userType().orElse("")))
         .flatMap(name -> Stream.of(name.split("\\.", -1)))
         .anyMatch(name -> !name.equals(folded(name)));
   }

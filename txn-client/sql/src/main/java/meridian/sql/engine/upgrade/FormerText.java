@@ -1,6 +1,5 @@
 package meridian.sql.engine.upgrade;
 
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
@@ -9,6 +8,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.time.IntervalType;
@@ -127,7 +127,8 @@ class FormerText {
   static boolean comparesJsonKeys(Expr.Infix infix) {
     return infix.operator().matches("=|<>|IS.*")
         && Stream.of(infix.left(), infix.right())
-            .anyMatch(one -> one instanceof Expr.Call call && call.name().equals("meridian_json_key"));
+            .anyMatch(
+                one -> one instanceof Expr.Call call && call.name().equals("meridian_json_key"));
   }
 
   /// H2 has replaced the key of a constant by its bytes.

@@ -67,7 +67,8 @@ record KeptQuotients(KeptResults kept) {
         var number = new BigDecimal(token.value());
         yield Optional.of(new Shape(number.precision(), number.scale(), false));
       }
-      default -> ofType(kept.bound(value), value instanceof Expr.Name || value instanceof Expr.Cast);
+      default ->
+          ofType(kept.bound(value), value instanceof Expr.Name || value instanceof Expr.Cast);
     };
   }
 

@@ -109,7 +109,8 @@ final class KeptResults extends FormerText {
               test,
               test.operator().matches("=|<>")
                   && (array.element().equals(type(test.operand()))
-                      || (array.element().category() == Category.STRING && isText(test.operand()))));
+                      || (array.element().category() == Category.STRING
+                          && isText(test.operand()))));
       case Expr.Subscript element -> checked(element, type(element.operand()) instanceof ArrayType);
       case Expr.Array array -> checked(array, areAlike(array.elements()));
       case Expr.Infix infix when FormerText.comparesJsonKeys(infix) -> super.translate(infix);
@@ -257,12 +258,7 @@ final class KeptResults extends FormerText {
     return switch (operator) {
       case "||" -> infix(text(left), operator, text(right));
       case "~~", "~~*" -> like(operator, left, right, "'\\'");
-      case "+", "-" ->
-          checked(
-              infix,
-              areExact
-                  || areDoubles
-                  || isShift(left, right));
+      case "+", "-" -> checked(infix, areExact || areDoubles || isShift(left, right));
       case "*" -> checked(infix, areExact || areDoubles);
       case "%" -> checked(infix, areExact);
       case "/" ->
@@ -416,8 +412,12 @@ final class KeptResults extends FormerText {
     String name = call.name();
     if (arguments.isEmpty() || call.layout().isPresent()) {
       return checked(
-          call, name.matches("trim|substring") && !arguments.isEmpty() && isText(arguments.getFirst())
-              && (arguments.size() == 1 || print(arguments.getLast()).equals("1")) && arguments.size() <= 2);
+          call,
+          name.matches("trim|substring")
+              && !arguments.isEmpty()
+              && isText(arguments.getFirst())
+              && (arguments.size() == 1 || print(arguments.getLast()).equals("1"))
+              && arguments.size() <= 2);
     }
     Expr first = arguments.getFirst();
     return switch (name) {
@@ -438,13 +438,21 @@ final class KeptResults extends FormerText {
       case "~~", "~~*" -> like(name, first, arguments.get(1), text(arguments.getLast()));
       case "left", "right" ->
           "former_%s(%s, %s)".formatted(name, text(first), print(arguments.getLast()));
-      case "locate" -> checked(call, arguments.size() == 2 && arguments.stream().allMatch(this::isText));
+      case "locate" ->
+          checked(call, arguments.size() == 2 && arguments.stream().allMatch(this::isText));
       case "power" -> power(first, arguments.getLast());
       case "meridian_json_get" -> json.get(first, arguments.getLast());
-      case "meridian_json_contains", "meridian_json_equal", "json_typeof", "jsonb_typeof", "json_array_length", "jsonb_array_length" ->
+      case "meridian_json_contains",
+          "meridian_json_equal",
+          "json_typeof",
+          "jsonb_typeof",
+          "json_array_length",
+          "jsonb_array_length" ->
           checked(call, arguments.stream().allMatch(this::isJson));
       case "meridian_local_time", "meridian_in_zone" ->
-          checked(call, print(arguments.getLast()).matches("'(?i:UTC|GMT|\\p{Alpha}+/[\\p{Alpha}_/]+)'"));
+          checked(
+              call,
+              print(arguments.getLast()).matches("'(?i:UTC|GMT|\\p{Alpha}+/[\\p{Alpha}_/]+)'"));
       case "to_char" ->
           type(first).name().matches("date|timestamp")
                   && arguments.size() == 2
@@ -452,7 +460,12 @@ final class KeptResults extends FormerText {
               ? "to_char((%s)::timestamp, %s)".formatted(print(first), print(arguments.getLast()))
               : checked(call, false);
       case "datediff" ->
-          checked(call, FormerCalls.constant(call).equalsIgnoreCase("DAY") && arguments.stream().skip(1).allMatch(one -> type(one).name().matches("date|timestamp")));
+          checked(
+              call,
+              FormerCalls.constant(call).equalsIgnoreCase("DAY")
+                  && arguments.stream()
+                      .skip(1)
+                      .allMatch(one -> type(one).name().matches("date|timestamp")));
       case "concat", "concat_ws" ->
           arguments.stream().map(this::text).collect(Collectors.joining(", ", name + "(", ")"));
       case "coalesce", "nullif", "greatest", "least" -> checked(call, areAlike(arguments));

@@ -1,15 +1,14 @@
 package meridian.sql.engine.upgrade;
 
-import meridian.sql.catalog.DatabaseId;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -18,6 +17,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.IndexDefinition;

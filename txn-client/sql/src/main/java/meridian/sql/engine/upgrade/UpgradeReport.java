@@ -1,6 +1,5 @@
 package meridian.sql.engine.upgrade;
 
-import meridian.sql.syntax.SqlError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +23,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.SqlError;
 
 /// Lists what the [Upgrade] of a catalog has renamed, and what it could not translate.
 public final class UpgradeReport {

@@ -45,7 +45,10 @@ class KeptResultsTest {
     String name = table.name();
     // The release did not keep the trailing zeros of a numeric without a scale.
     String generated =
-        table.columnNamed("g").map(g -> g.type().equals("DECFLOAT") ? "trim_scale(g)" : "g").orElse("0");
+        table
+            .columnNamed("g")
+            .map(g -> g.type().equals("DECFLOAT") ? "trim_scale(g)" : "g")
+            .orElse("0");
     String query = "select id, %s from %s order by id".formatted(generated, name);
     String rows = client.rows(query);
     List<String> keys = ReleasedStore.keys(store.stored(catalog, name));

@@ -87,7 +87,8 @@ public final class Recorder {
             + clause
             + ")");
     statements.add(
-        "comment on table %s is '%s'".formatted(table, String.join(": ", parts).replace("'", "''")));
+        "comment on table %s is '%s'"
+            .formatted(table, String.join(": ", parts).replace("'", "''")));
     statements.add("create index on %s((%s))".formatted(table, parts[1]));
     for (int id = 0; id < rows; id++) {
       statements.add(

@@ -1,6 +1,5 @@
 package meridian.sql.engine.released;
 
-import meridian.sql.catalog.TableKeys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -18,6 +17,7 @@ import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.Local;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.TableKeys;
 import meridian.sql.engine.Client;
 
 /// An in-memory store with the keys that the [Recorder] has saved for a script. Its cluster has not

@@ -1,6 +1,5 @@
 package meridian.sql.engine.released;
 
-import java.util.function.UnaryOperator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -10,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
@@ -82,7 +82,8 @@ class StoredRowsTest {
       List<String> stored = store.stored(catalog, name);
       assertEquals(List.of(), store.problems(name));
       // Texts are compared by code points, where the release compared UTF-16 code units.
-      String both = table.columnAt(1).type().contains("VARYING") ? "v::text NOT IN ('～', '😀')" : "true";
+      String both =
+          table.columnAt(1).type().contains("VARYING") ? "v::text NOT IN ('～', '😀')" : "true";
       assertEquals(
           "",
           client.rows(
@@ -115,10 +116,17 @@ class StoredRowsTest {
   private static String json(Object value) {
     return switch (value) {
       case Optional<?> optional -> optional.map(StoredRowsTest::json).orElse("null");
-      case List<?> all -> all.stream().map(StoredRowsTest::json).collect(Collectors.joining(",", "[", "]"));
+      case List<?> all ->
+          all.stream().map(StoredRowsTest::json).collect(Collectors.joining(",", "[", "]"));
       case Number number when !Double.isFinite(number.doubleValue()) -> json(number.toString());
       case String text ->
-          '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\0", "\\u0000").replace("\1", "\\u0001").replace("😀", "\\uD83D\\uDE00") + '"';
+          '"'
+              + text.replace("\\", "\\\\")
+                  .replace("\"", "\\\"")
+                  .replace("\0", "\\u0000")
+                  .replace("\1", "\\u0001")
+                  .replace("😀", "\\uD83D\\uDE00")
+              + '"';
       default -> value.toString();
     };
   }

@@ -1,20 +1,20 @@
 package meridian.sql.engine.released;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import meridian.sql.catalog.StoredTable;
-import java.util.stream.Collectors;
-import java.util.Collections;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.engine.Client;
@@ -143,7 +143,8 @@ class UpgradeTest {
 
   @Test
   void timesKeepTheirNanoseconds() {
-    client.each("update j_fine set n = n + 10", "insert into j_fine(at, n) values ('2021-01-01', 3)");
+    client.each(
+        "update j_fine set n = n + 10", "insert into j_fine(at, n) values ('2021-01-01', 3)");
     assertEquals(
         "2020-01-02 03:04:05.123456788|∅|∅|12;"
             + "2020-01-02 03:04:05.123456789|1969-12-31 23:59:59.000000001+00|03:04:05.00000001|11;"
@@ -163,7 +164,11 @@ class UpgradeTest {
   @Test
   void whatCannotBeTranslatedIsNamedAndTheRowsStayReadable() {
     assertEquals(
-        List.of("constraint j_round of j_odd", "constraint j_sounds of j_odd", "index j_odd_sine", "view j_hashed"),
+        List.of(
+            "constraint j_round of j_odd",
+            "constraint j_sounds of j_odd",
+            "index j_odd_sine",
+            "view j_hashed"),
         leftovers().stream().map(UpgradeReport.Finding::object).sorted().toList());
     assertEquals("1|Ada", client.rows("select * from j_odd where sin(id) > 0"));
     assertEquals("0A000", client.state("select * from j_hashed"));
@@ -236,7 +241,10 @@ class UpgradeTest {
     for (TableDefinition table : store.catalog().all(TableDefinition.class)) {
       assertTrue(table.expressions().noneMatch(StoredSql::isCurrent), table.name());
     }
-    assertEquals("Ada|ADA", client.rows("insert into j_customer values (1, ' Ada') returning fullname, j_shout(fullname)"));
+    assertEquals(
+        "Ada|ADA",
+        client.rows(
+            "insert into j_customer values (1, ' Ada') returning fullname, j_shout(fullname)"));
   }
 
   private Set<Long> formatsOfTables() {
