@@ -125,7 +125,7 @@ final class TableChanges {
   }
 
   private static boolean areSame(Field column, @Nullable Object old, @Nullable Object value) {
-    return old != null && value != null && column.type().isComparable()
+    return (old != null && value != null && column.type().isComparable())
         ? column.type().erased().equal(old, value)
         : Objects.equals(old, value);
   }

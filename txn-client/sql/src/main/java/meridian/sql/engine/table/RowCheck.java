@@ -188,7 +188,8 @@ final class RowCheck {
       return left == null && right == null;
     }
     // Equal numbers and documents can be stored differently, and json has no equality.
-    return field.type().category() == Category.NUMERIC || field.type().base().name().equals("jsonb")
+    return (field.type().category() == Category.NUMERIC
+            || field.type().base().name().equals("jsonb"))
         ? field.type().erased().equal(left, right)
         : Arrays.equals(stored(field, left), stored(field, right));
   }
