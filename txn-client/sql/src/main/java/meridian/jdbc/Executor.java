@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import meridian.sql.engine.session.InsertBatch;
 import meridian.sql.syntax.Lexer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.Field;
@@ -183,6 +184,7 @@ final class Executor implements Proxies.Handler {
       int flags,
       boolean isOwnTransaction)
       throws SQLException {
+    InsertBatch inserts = backend.session().inserts();
     try {
       for (Query query : new LinkedHashSet<>(List.of(queries))) {
         checkFitsBatch(query);
@@ -193,6 +195,7 @@ final class Executor implements Proxies.Handler {
       for (int i = 0; i < queries.length; i++) {
         Query query = queries[i];
         ParameterList one = values[i];
+        inserts.expectMore(i + 1 < queries.length);
         timed(execution, () -> protocol.execute(query, one, recording, 0, 0, flags, false));
       }
       if (isOwnTransaction) {
@@ -200,6 +203,9 @@ final class Executor implements Proxies.Handler {
       }
     } catch (SQLException error) {
       recording.failure = error;
+      int count = recording.events.size();
+      recording.events.subList(Math.max(0, count - inserts.withdrawn()), count).clear();
+      inserts.expectMore(false);
       if (isOwnTransaction
           && !protocol.isClosed()
           && protocol.getTransactionState() != TransactionState.IDLE) {

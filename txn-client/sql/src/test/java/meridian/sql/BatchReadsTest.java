@@ -1,14 +1,22 @@
 package meridian.sql;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.sql.BatchUpdateException;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.function.IntUnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a statement in a batch finds, through a secondary index, the rows that earlier
-/// statements inserted.
+/// statements inserted, and that plain inserts share their round trips.
 class BatchReadsTest extends Cases {
   @BeforeEach
   void create() throws SQLException {
@@ -37,6 +45,61 @@ class BatchReadsTest extends Cases {
             + " when not matched then insert (name, n) values (s.k, 1)");
     gives("a 2;b 1", "select name, n from t order by name");
     isIntact("t");
+  }
+
+  @Test
+  void manyInsertsTakeFewRounds() throws SQLException {
+    run(
+        "insert into t(name) values ('parent')",
+        "create table child(id serial primary key, code int unique, parent int references t)");
+    local.resetRequests();
+    int[] counts = insertAll("insert into child(code, parent) values (?, 1)", 1_000, i -> i);
+    assertEquals(1_000, IntStream.of(counts).sum());
+    String requests = local.requests();
+    assertTrue(
+        Pattern.compile("\\d+")
+                .matcher(requests)
+                .results()
+                .mapToInt(number -> Integer.parseInt(number.group()))
+                .sum()
+            < 25,
+        requests);
+    gives("1000", "select count(*) from child where id = code + 1");
+    isIntact("child");
+  }
+
+  @Test
+  void anErrorNamesItsInsertAndASavepointUndoesTheWholeBatch() throws SQLException {
+    c.setAutoCommit(false);
+    Savepoint start = c.setSavepoint();
+    var duplicate =
+        assertThrows(
+            BatchUpdateException.class,
+            () -> insertAll("insert into t(id) values (?)", 20, i -> i == 7 ? 3 : i));
+    assertTrue(duplicate.getMessage().startsWith("Batch entry 7 "), duplicate.getMessage());
+    c.rollback(start);
+    c.commit();
+    gives("0", "select count(*) from t");
+  }
+
+  @Test
+  void aRowCannotReferToALaterOne() throws SQLException {
+    run("create table node(id serial primary key, parent int references node)");
+    var early =
+        assertThrows(
+            BatchUpdateException.class,
+            () -> insertAll("insert into node(parent) values (?)", 3, i -> i == 1 ? 3 : 1));
+    assertEquals("23503", early.getSQLState());
+  }
+
+  private int[] insertAll(String sql, int count, IntUnaryOperator value) throws SQLException {
+    try (PreparedStatement statement = c.prepareStatement(sql)) {
+      for (int i = 0; i < count; i++) {
+        statement.setInt(1, value.applyAsInt(i));
+        statement.addBatch();
+      }
+      return statement.executeBatch();
+    }
   }
 
   private int[] batch(String sql) throws SQLException {

@@ -44,7 +44,7 @@ final class Dependencies {
 
   boolean locksRows;
 
-  private final Set<Overload> routines = new LinkedHashSet<>();
+  final Set<Overload> routines = new LinkedHashSet<>();
   private final Set<NamedQuery> visited = new HashSet<>();
 
   Dependencies(Command command) {

@@ -5,7 +5,9 @@ import static meridian.sql.engine.types.TextType.TEXT;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.bind.Variables;
 import meridian.sql.engine.catalog.Batches;
@@ -187,6 +189,31 @@ public final class PreparedQuery {
         && change.table().description().rules().get().triggers().isEmpty();
   }
 
+  /// Whether it either inserts exactly one row or fails, and cannot see the rows that its earlier
+  /// runs have inserted, except as duplicates. Such runs can be [joined][#insertEach].
+  public boolean insertsOneRow() {
+    return isPlainInsert()
+        && dependencies.routines.isEmpty()
+        && result().isEmpty()
+        && plan.main() instanceof Command.Write(var change, _)
+        && isOneRow(change.source())
+        && !refersToItself(change.table().description().definition());
+  }
+
+  private static boolean isOneRow(Relation source) {
+    return source instanceof Relation.Project project
+        ? isOneRow(project.input())
+        : source instanceof Relation.Values values && values.rows().size() == 1;
+  }
+
+  private static boolean refersToItself(TableDefinition table) {
+    return table.constraints().stream()
+        .anyMatch(
+            one ->
+                one instanceof ConstraintDefinition.ForeignKey key
+                    && key.parent() == table.number());
+  }
+
   private boolean runs() {
     return explain.map(Statement.Explain::analyzes).orElse(true);
   }
@@ -217,6 +244,16 @@ public final class PreparedQuery {
           "the statement has %d parameters, not %d", parameterTypes.size(), parameters.size());
     }
     return start(parameters, _ -> List.of(), context, memory);
+  }
+
+  /// Runs a statement that [#insertsOneRow] for each list of parameters, like one statement.
+  public StatementResult insertEach(
+      List<List<@Nullable Object>> parameters, StorageContext context, Memory memory) {
+    useDefinitions(context);
+    long count = guarded(() -> operator.runEach(parameters, context, memory));
+    context.countInserts(
+        ((Command.Write) plan.main()).change().table().description().definition(), count);
+    return StatementResult.of("INSERT", count);
   }
 
   /// Runs COPY FROM.

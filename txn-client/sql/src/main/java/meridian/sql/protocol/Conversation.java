@@ -28,8 +28,6 @@ final class Conversation {
   private Optional<Portal> unconfirmed = Optional.empty();
 
   private boolean isInStatement;
-  private String encodingName = ClientEncoding.UTF8.name();
-  private ClientEncoding encoding = ClientEncoding.UTF8;
 
   Conversation(Session session, Channel channel, Observer observer) {
     this.session = session;
@@ -38,12 +36,7 @@ final class Conversation {
   }
 
   ClientEncoding encoding() {
-    String name = session.setting("client_encoding").orElseThrow();
-    if (!name.equals(encodingName)) {
-      encoding = ClientEncoding.named(name).orElseThrow();
-      encodingName = name;
-    }
-    return encoding;
+    return session.encoding();
   }
 
   FrontendMessage receive() {

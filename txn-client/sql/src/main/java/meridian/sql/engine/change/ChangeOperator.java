@@ -81,6 +81,10 @@ final class ChangeOperator {
     }
   }
 
+  Batches source(Frame frame) {
+    return source.open(frame);
+  }
+
   /// One run of the change, which advances a lot of rows at a time.
   final class Run {
     private final Frame frame;
@@ -93,6 +97,11 @@ final class ChangeOperator {
     private boolean hasEnded;
 
     Run(Frame frame, AfterEvents after, Consumer<@Nullable Object[]> returned) {
+      this(source, frame, after, returned);
+    }
+
+    /// Takes the rows of another source.
+    Run(Operator input, Frame frame, AfterEvents after, Consumer<@Nullable Object[]> returned) {
       var context = (StorageContext) frame.context();
       if (context.storage().isReadOnly()) {
         throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
@@ -106,7 +115,7 @@ final class ChangeOperator {
       if (isKeyed) {
         context.storage().expectKeyedWrite();
       }
-      this.rows = source.open(frame);
+      this.rows = input.open(frame);
     }
 
     /// Makes all remaining changes, and returns the number of all.

@@ -3,6 +3,7 @@ package meridian.sql.engine.change;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +87,22 @@ public final class CommandOperator {
     pending.forEach(change -> change.run(frame).finish());
     after.fire();
     return new Output(rows.reader(), count);
+  }
+
+  /// Makes the main change for the rows that its source gives with each list of parameters.
+  public long runEach(
+      List<List<@Nullable Object>> parameters, StorageContext context, Memory memory) {
+    ChangeOperator change = main.orElseThrow();
+    var after = new AfterEvents(context);
+    var rows = new ArrayList<@Nullable Object[]>();
+    for (List<@Nullable Object> values : parameters) {
+      Frame own = compiler.newFrame(context, values, memory);
+      rows.addAll(after.forRow(rows.size() + 1L, () -> change.source(own).next(1)));
+    }
+    Frame frame = compiler.newFrame(context, List.of(), memory);
+    long count = change.new Run(_ -> Batches.of(rows.iterator()), frame, after, _ -> {}).finish();
+    after.fire();
+    return count;
   }
 
   /// A change in WITH. It starts when it is first needed, and advances as its rows are read.

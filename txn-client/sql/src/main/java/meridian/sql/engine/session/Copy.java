@@ -24,8 +24,7 @@ import meridian.sql.syntax.StatementParser;
 /// their escapes denote bytes of UTF-8. In the binary format, each value is converted instead.
 record Copy(CopyOptions options, ClientEncoding valueEncoding, ClientEncoding lineEncoding) {
   static Copy of(CopyOptions options, Environment environment) {
-    ClientEncoding ofClient =
-        ClientEncoding.named(environment.settings.get(Setting.CLIENT_ENCODING)).orElseThrow();
+    ClientEncoding ofClient = environment.settings.encoding();
     return options.format().isBinary()
         ? new Copy(options, ofClient, ClientEncoding.UTF8)
         : new Copy(options, ClientEncoding.UTF8, options.encoding().orElse(ofClient));

@@ -82,11 +82,19 @@ final class Environment {
 
   Peers peers = Peers.NONE;
 
+  /// The connection with the longer timeout that was needed last.
+  private Database extended;
+
+  /// The tablespaces that are ready in the catalog that was used last.
+  private Map.Entry<Catalog, List<Definition.Tablespace>> tablespaces =
+      Map.entry(Catalog.EMPTY, List.of());
+
   /// A limit beside `statement_timeout` that the session's owner has set; zero for none.
   Duration clientTimeout = Duration.ZERO;
 
   Environment(Database connection, Session.Options options) {
     this.kv = connection.withReservedKeys().counting(roundTrips.counter());
+    this.extended = kv;
     this.options = options;
     this.databaseName = options.databaseName();
     this.settings = new Settings(options.user(), this::requireTablespace);
@@ -126,29 +134,42 @@ final class Environment {
   /// lifetime of a transaction.
   Database store() {
     long millis = Math.min(timeout().toMillis(), Limits.TXN_MILLIS_MAX);
-    return millis > kv.options().timeout().toMillis()
-        ? kv.withTimeout(Duration.ofMillis(millis))
-        : kv;
+    if (millis <= kv.options().timeout().toMillis()) {
+      return kv;
+    }
+    if (extended.options().timeout().toMillis() != millis) {
+      extended = kv.withTimeout(Duration.ofMillis(millis));
+    }
+    return extended;
   }
 
   /// Returns the tablespace whose copies the session reads: the chosen one, or else the oldest that
   /// its nearest region leads.
   long home(Catalog catalog) {
-    return home(catalog, kv.region());
+    return readyTablespaces(catalog).isEmpty()
+        ? Placement.DEFAULT_TABLESPACE
+        : home(catalog, kv.region());
   }
 
   long home(Catalog catalog, Optional<RegionId> region) {
     String chosen = settings.get(Setting.HOME);
-    return new Tablespaces(catalog)
-        .ready().stream()
-            .filter(
-                one ->
-                    chosen.isEmpty()
-                        ? region.map(RegionId::name).equals(Optional.of(one.regions().getFirst()))
-                        : one.name().equalsIgnoreCase(chosen))
-            .map(Definition.Tablespace::number)
-            .findFirst()
-            .orElse(Placement.DEFAULT_TABLESPACE);
+    return readyTablespaces(catalog).stream()
+        .filter(
+            one ->
+                chosen.isEmpty()
+                    ? region.map(RegionId::name).equals(Optional.of(one.regions().getFirst()))
+                    : one.name().equalsIgnoreCase(chosen))
+        .map(Definition.Tablespace::number)
+        .findFirst()
+        .orElse(Placement.DEFAULT_TABLESPACE);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Two uncommitted catalogs can have one version.
+  private List<Definition.Tablespace> readyTablespaces(Catalog catalog) {
+    if (tablespaces.getKey() != catalog) {
+      tablespaces = Map.entry(catalog, new Tablespaces(catalog).ready());
+    }
+    return tablespaces.getValue();
   }
 
   private void requireTablespace(String name) {

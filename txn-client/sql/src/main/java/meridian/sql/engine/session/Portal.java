@@ -40,7 +40,7 @@ public final class Portal implements AutoCloseable {
   boolean hasStarted;
   boolean hasCommitted;
 
-  /// The size of the data that its COPY has received.
+  /// The size of the data that it has taken from COPY, or from an [InsertBatch].
   long copiedBytes;
 
   Optional<CopyIn> copyIn = Optional.empty();

@@ -14,6 +14,7 @@ import meridian.client.MeridianException;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.coordination.Notification;
+import meridian.sql.copy.ClientEncoding;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.Steps;
 import meridian.sql.engine.eval.Memory;
@@ -65,6 +66,7 @@ public final class Session implements AutoCloseable {
   private final Transactions transactions;
   private final PreparedStatements statements;
   private final Commands commands;
+  private final InsertBatch inserts;
   private final Set<Portal> portals = new LinkedHashSet<>();
 
   public Session(Database connection, Options options) {
@@ -72,6 +74,7 @@ public final class Session implements AutoCloseable {
     this.transactions = new Transactions(environment);
     this.statements = new PreparedStatements(options.quota());
     this.commands = new Commands(environment, transactions, statements, this::newPortal);
+    this.inserts = new InsertBatch(environment, transactions);
   }
 
   /// Applies the parameters of a startup message, as the values that RESET returns to.
@@ -115,6 +118,10 @@ public final class Session implements AutoCloseable {
   /// @param name in lower case
   public Optional<String> setting(String name) {
     return environment.settings.find(name);
+  }
+
+  public ClientEncoding encoding() {
+    return environment.settings.encoding();
   }
 
   /// Returns the value of a setting that is a time, which is zero for none.
@@ -279,7 +286,9 @@ public final class Session implements AutoCloseable {
             portal.hasStarted = true;
             portal.time = environment.statementTime;
             StatementResult result =
-                commands.execute(statement, portal.binding().arguments(), portal);
+                inserts.execute(
+                    portal,
+                    () -> commands.execute(statement, portal.binding().arguments(), portal));
             if (statement.request instanceof Request.Data) {
               statement.fixFields(result.fields());
             }
@@ -363,6 +372,10 @@ public final class Session implements AutoCloseable {
   /// Returns the size of the steps of a large change, and the listener for their progress.
   public Steps steps() {
     return environment.steps;
+  }
+
+  public InsertBatch inserts() {
+    return inserts;
   }
 
   public Cursors cursors() {

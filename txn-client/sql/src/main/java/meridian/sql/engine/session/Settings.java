@@ -113,10 +113,12 @@ final class Settings {
 
   /// Returns the values that the protocol reports: the same instance for as long as none changes.
   Map<String, String> reported() {
-    if (!Setting.REPORTED.stream().allMatch(one -> get(one).equals(reported.get(one.label)))) {
-      var values = new LinkedHashMap<String, String>();
-      Setting.REPORTED.forEach(one -> values.put(one.label, get(one)));
-      reported = values;
+    for (Setting setting : Setting.REPORTED) {
+      if (!get(setting).equals(reported.get(setting.label))) {
+        var values = new LinkedHashMap<String, String>();
+        Setting.REPORTED.forEach(one -> values.put(one.label, get(one)));
+        reported = values;
+      }
     }
     return reported;
   }

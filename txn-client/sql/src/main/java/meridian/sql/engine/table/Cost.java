@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import meridian.client.Known;
 import meridian.client.Result;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 
 /// What a statement has read from the store, and the budget of a query that can start again in a
@@ -114,7 +115,7 @@ public final class Cost {
     rounds++;
     for (Known page : pages) {
       keys += Math.max(1, page.rows().size());
-      bytes += page.rows().stream().mapToLong(row -> row.value().size()).sum();
+      bytes += Loops.sum(page.rows(), row -> row.value().size());
     }
     checkBudget();
   }
