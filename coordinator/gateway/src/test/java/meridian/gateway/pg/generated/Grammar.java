@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.sql.types.Signatures;
 
-/// Generates typed statements from the binder's signatures and from `forms.txt`, which explains the
+/// Generates typed statements from `signatures.txt` and from `forms.txt`, which explains the
 /// notation.
 final class Grammar {
   static final Pattern PLACE = Pattern.compile("«(.*?)»");
@@ -45,7 +44,7 @@ final class Grammar {
         default -> throw new IllegalArgumentException(line);
       }
     }
-    lines(Signatures.class, "signatures.txt").forEach(this::addSignature);
+    lines(Grammar.class, "signatures.txt").forEach(this::addSignature);
     choices.put("arguments", List.of(columns("%1$s", ", ")));
     choices.put("parameters", List.of(columns("%1$s %2$s", ", ")));
     choices.put("variables", List.of(columns("%1$s %2$s := new.%1$s;", " ")));

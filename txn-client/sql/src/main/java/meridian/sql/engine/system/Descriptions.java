@@ -15,7 +15,6 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.types.Kind;
 import org.jspecify.annotations.Nullable;
 
 /// The contents of the system tables for one catalog, and the answers that follow from them.

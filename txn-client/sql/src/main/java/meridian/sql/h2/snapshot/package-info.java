@@ -1,2 +1,0 @@
-/// Checks, dumps and decodes stored tables outside any statement.
-package meridian.sql.h2.snapshot;
