@@ -1,14 +1,9 @@
 package meridian.sql.engine.change;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.ForeignKey;
 import meridian.sql.engine.table.KeyValueTable;
@@ -56,7 +51,7 @@ final class TableChanges {
   /// Fires the BEFORE triggers of the statement, unless it has fired them for this table.
   void begin(Event event, List<Integer> assigned) {
     if (after.isFirst(writer.table(), event)) {
-      matching(true, false, event, assigned)
+      matching(true, false, event, assigned).stream()
           .filter(trigger -> isEnabled(trigger, null, null))
           .forEach(trigger -> trigger.body().fire(event, null, null, context));
     }
@@ -64,7 +59,7 @@ final class TableChanges {
 
   /// Queues the AFTER triggers of the statement, in place of any that are still waiting.
   void end(Event event, List<Integer> assigned) {
-    matching(false, false, event, assigned)
+    matching(false, false, event, assigned).stream()
         .filter(trigger -> isEnabled(trigger, null, null))
         .forEach(trigger -> after.addLast(new AfterEvents.OfStatement(trigger, event)));
   }
@@ -157,7 +152,7 @@ final class TableChanges {
       @Nullable Object @Nullable [] old,
       @Nullable Object[] values) {
     @Nullable Object[] row = values;
-    for (Trigger trigger : matching(true, true, event, assigned).toList()) {
+    for (Trigger trigger : matching(true, true, event, assigned)) {
       @Nullable Object @Nullable [] proposed = event == Event.DELETE ? null : row;
       if (isEnabled(trigger, old, proposed)) {
         @Nullable Object @Nullable [] result =
@@ -178,24 +173,36 @@ final class TableChanges {
       Event event, List<Integer> assigned, Optional<StoredRow> old, Optional<StoredRow> row) {
     @Nullable Object @Nullable [] before = old.isPresent() ? old.get().values() : null;
     @Nullable Object @Nullable [] now = row.isPresent() ? row.get().values() : null;
-    Map<Boolean, List<AfterEvents.OfRow>> byTurn =
-        matching(false, true, event, assigned)
-            .filter(trigger -> isEnabled(trigger, before, now))
-            .map(trigger -> new AfterEvents.OfRow(trigger, event, visible(before), visible(now)))
-            .collect(
-                Collectors.partitioningBy(
-                    one -> one.trigger().name().compareTo(CONSTRAINT_TRIGGERS) < 0));
-    requireNonNull(byTurn.get(true)).forEach(after::add);
+    List<Trigger> fired = matching(false, true, event, assigned);
+    int first = 0;
+    for (;
+        first < fired.size() && fired.get(first).name().compareTo(CONSTRAINT_TRIGGERS) < 0;
+        first++) {
+      queue(fired.get(first), event, before, now);
+    }
     if (old.isPresent()) {
       for (ForeignKey key : fromChildren()) {
         key.afterParentChange(old.get(), row).ifPresent(doubt -> after.addOfParent(doubt, row));
       }
     }
     if (row.isPresent()) {
-      toParents.forEach(
-          key -> key.afterChildChange(old, row.get().values()).ifPresent(after::addCheck));
+      for (ForeignKey key : toParents) {
+        key.afterChildChange(old, row.get().values()).ifPresent(after::addCheck);
+      }
     }
-    requireNonNull(byTurn.get(false)).forEach(after::add);
+    for (int i = first; i < fired.size(); i++) {
+      queue(fired.get(i), event, before, now);
+    }
+  }
+
+  private void queue(
+      Trigger trigger,
+      Event event,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] row) {
+    if (isEnabled(trigger, old, row)) {
+      after.add(new AfterEvents.OfRow(trigger, event, visible(old), visible(row)));
+    }
   }
 
   private List<ForeignKey> fromChildren() {
@@ -205,8 +212,12 @@ final class TableChanges {
     return fromChildren;
   }
 
-  private Stream<Trigger> matching(
+  /// Returns some triggers, in the order of their names.
+  private List<Trigger> matching(
       boolean isBefore, boolean isForEachRow, Event event, List<Integer> assigned) {
+    if (triggers.isEmpty()) {
+      return triggers; // This runs twice for each row.
+    }
     return triggers.stream()
         .filter(one -> one.isBefore() == isBefore && one.isForEachRow() == isForEachRow)
         .filter(one -> one.events().contains(event))
@@ -215,7 +226,8 @@ final class TableChanges {
                 event != Event.UPDATE
                     || one.columns().isEmpty()
                     || one.columns().stream()
-                        .anyMatch(column -> writer.table().rules().isSetBy(column, assigned)));
+                        .anyMatch(column -> writer.table().rules().isSetBy(column, assigned)))
+        .toList();
   }
 
   private boolean isEnabled(

@@ -2,8 +2,10 @@ package meridian.sql.engine.table;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -39,6 +41,9 @@ public final class RowWriter {
   private final Storage latest;
   private final Frame frame;
   private final List<Long> mirrors;
+
+  /// The keys that were read ahead, and had no value then.
+  private final Set<Key> free = new HashSet<>();
 
   /// The row numbers that were read ahead.
   private final ArrayDeque<Value> numbers = new ArrayDeque<>();
@@ -109,6 +114,7 @@ public final class RowWriter {
   /// @param checks the foreign keys of these rows, whose parents are read in the same round
   public void readAhead(
       List<Proposal> proposals, Expectation expectation, List<ForeignKey.Doubt> checks) {
+    free.clear();
     var keys = new TreeSet<Key>();
     for (Proposal proposal : proposals) {
       try {
@@ -118,16 +124,24 @@ public final class RowWriter {
       }
     }
     storage.footprint().uniqueKeys.addAll(keys);
-    List<Key> all = List.copyOf(keys);
-    latest.read(
-        Relation.concat(
-            KeySpans.of(all, expectation), ForeignKey.probes(checks, storage, frame.context())));
-    List<Optional<Value>> found = latest.getAll(all);
+    List<KeySpans.Span> spans = KeySpans.of(List.copyOf(keys), expectation);
+    List<Storage.Page> pages =
+        latest.read(
+            Relation.concat(
+                spans.stream().map(KeySpans.Span::wanted).toList(),
+                ForeignKey.probes(checks, storage, frame.context())));
+    var doubtful = new ArrayList<Key>();
+    for (int i = 0; i < spans.size(); i++) {
+      Storage.Page page = pages.get(i);
+      (page.entries().isEmpty() && page.left().isEmpty() ? free : doubtful)
+          .addAll(spans.get(i).keys());
+    }
+    List<Optional<Value>> found = latest.getAll(doubtful);
     if (expectation == Expectation.CONFLICTS) {
       new TableReader(table, latest, true)
           .rows(
-              IntStream.range(0, all.size())
-                  .filter(i -> SqlKeyLayout.indexOf(all.get(i)) != IndexDefinition.ROWS)
+              IntStream.range(0, doubtful.size())
+                  .filter(i -> SqlKeyLayout.indexOf(doubtful.get(i)) != IndexDefinition.ROWS)
                   .mapToObj(found::get)
                   .flatMap(Optional::stream)
                   .toList());
@@ -323,7 +337,9 @@ public final class RowWriter {
   }
 
   private Optional<Value> get(Key key) {
-    return latest.getAll(List.of(key)).getFirst();
+    return free.contains(key) && !storage.footprint().written.contains(key)
+        ? Optional.empty()
+        : latest.getAll(List.of(key)).getFirst();
   }
 
   private void write(Key key, @Nullable Value before, @Nullable Value after) {
