@@ -36,7 +36,8 @@ class RequestsTest {
         "create index by_n on b(n)",
         "insert into a select x, x, 'name ' || x from generate_series(1, 200) x",
         "insert into b select x, x from generate_series(1, 200) x",
-        "insert into c select x, x, x from generate_series(1, 100) x");
+        "insert into c select x, x, x from generate_series(1, 100) x",
+        "explain select * from a, b, c"); // The planner reads the statistics of each table once.
   }
 
   @AfterEach
