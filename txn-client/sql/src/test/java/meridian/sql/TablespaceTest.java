@@ -247,6 +247,7 @@ class TablespaceTest {
         each(
             one,
             "set meridian.read_committed = on",
+            "set meridian.replay = off",
             "begin",
             lock,
             "insert into log select count(*) from log");

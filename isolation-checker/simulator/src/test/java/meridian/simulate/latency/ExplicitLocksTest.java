@@ -22,8 +22,9 @@ class ExplicitLocksTest {
   private static final String PAY = "update invoice set state = 'paid' where id = 1";
   private static final String READ_COMMITTED = "set meridian.read_committed = on";
 
-  /// Longer than a write waits for a lock at the default level.
-  private static final long LONG_MICROS = 6_500_000;
+  /// Longer than a new session takes to load its definitions, and then waits for the lock of a
+  /// write at the default level.
+  private static final long LONG_MICROS = 8_500_000;
 
   private final SqlRegions regions = new SqlRegions();
 
@@ -76,6 +77,22 @@ class ExplicitLocksTest {
     regions.run("belgium", "begin", "select state from invoice");
     assertWaits("belgium", LOCK);
     regions.run("oregon", PAY, "commit");
+    assertEquals("40001", stateOf(() -> regions.await("belgium")));
+  }
+
+  /// The commit validates the scan for children, so the transaction cannot read them again.
+  @Test
+  void aLockThatAnEarlierCheckHasOutdatedFails() {
+    String lock = "select n from item where id = 1 for update";
+    regions.run(
+        "oregon",
+        "create table item(id int primary key, invoice int references invoice, n int)",
+        "insert into item values (1, 1, 0)",
+        "begin",
+        lock);
+    regions.run("belgium", READ_COMMITTED, "begin", "delete from invoice where id = 2");
+    assertWaits("belgium", lock);
+    regions.run("oregon", "update item set n = 1 where id = 1", "commit");
     assertEquals("40001", stateOf(() -> regions.await("belgium")));
   }
 
@@ -239,6 +256,7 @@ class ExplicitLocksTest {
         """
         create function book(wanted int) returns int language plpgsql as $$
         begin
+          perform count(*) from booking;
           perform 1 from invoice where id = 1 for update;
           if exists (select from booking) then
             raise exception 'the room is full';
