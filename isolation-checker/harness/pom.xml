@@ -34,11 +34,6 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <!-- For the extension, which only tests use, and those have JUnit: it is not in the release. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>

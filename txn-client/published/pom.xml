@@ -166,6 +166,10 @@
                     <shadedPattern>meridian.shaded.org.jline</shadedPattern>
                   </relocation>
                   <relocation>
+                    <pattern>org.postgresql</pattern>
+                    <shadedPattern>meridian.shaded.org.postgresql</shadedPattern>
+                  </relocation>
+                  <relocation>
                     <pattern>org.yaml</pattern>
                     <shadedPattern>meridian.shaded.org.yaml</shadedPattern>
                   </relocation>
@@ -206,7 +210,7 @@
                       <!-- Signatures, indexes, notices (which THIRD-PARTY.txt contains) and manifests. The
                            transformer below still copies this module's own manifest. -->
                       <exclude>%regex[META-INF/(?!spring.factories)[^/]+]</exclude>
-                      <exclude>%regex[META-INF/(jline|maven|native-image|proguard|versions)/.*]</exclude>
+                      <exclude>%regex[META-INF/(jline|licenses|maven|native-image|proguard|versions)/.*]</exclude>
                       <!-- The application must not discover the bundled libraries. -->
                       <exclude>META-INF/services/java.security.Provider</exclude>
                       <exclude>META-INF/services/reactor.*</exclude>
@@ -214,6 +218,12 @@
                   </filter>
                   <filter>
                     <artifact>com.h2database:h2</artifact>
+                    <excludes>
+                      <exclude>META-INF/services/java.sql.Driver</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
+                    <artifact>org.postgresql:postgresql</artifact>
                     <excludes>
                       <exclude>META-INF/services/java.sql.Driver</exclude>
                     </excludes>

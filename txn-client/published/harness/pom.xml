@@ -35,11 +35,6 @@
           <groupId>org.slf4j</groupId>
           <artifactId>*</artifactId>
         </exclusion>
-        <!-- Only the torture command uses this. -->
-        <exclusion>
-          <groupId>org.postgresql</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -126,6 +121,7 @@
               <exclude>io.vertx:vertx-core*</exclude>
               <exclude>io.vertx:vertx-grpc-client</exclude>
               <exclude>io.vertx:vertx-grpc-common</exclude>
+              <exclude>org.postgresql:postgresql</exclude>
               <exclude>tools.jackson.core:jackson-core</exclude>
               <!-- Ordinary dependencies. -->
               <exclude>com.github.jnr:*</exclude>

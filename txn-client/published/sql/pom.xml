@@ -54,6 +54,7 @@
                 <includes>
                   <include>dev.meridian.internal:meridian-sql</include>
                   <include>com.h2database:h2</include>
+                  <include>org.postgresql:postgresql</include>
                   <include>tools.jackson.core:jackson-core</include>
                 </includes>
               </artifactSet>

@@ -103,11 +103,12 @@ class ApplicationsIT {
   }
 
   @Test
-  void anApplicationKeepsItsOwnVertxAndH2() throws Exception {
+  void anApplicationKeepsItsOwnVertxAndPgjdbc() throws Exception {
     String output = java("-cp", classPath("vertx4"), "example.Main");
     assertContains("Vert.x 4.5.38", output);
-    assertContains("H2 2.3.232", output);
-    assertContains("[meridian.jdbc.MeridianDriver, org.h2.Driver]", output);
+    assertContains("pgjdbc 42.7.13", output);
+    assertContains("document: array", output);
+    assertContains("[meridian.jdbc.MeridianDriver, org.postgresql.Driver]", output);
   }
 
   @Test
@@ -131,11 +132,10 @@ class ApplicationsIT {
             .formatted(OWN_JDK));
   }
 
-  /// The message comes from H2's resources.
   @Test
   void theStandaloneDriverNeedsNoOtherJar() throws Exception {
     assertContains(
-        "Division by zero", java("-cp", jar("sql", "-standalone").toString(), "SqlTool.java"));
+        "division by zero", java("-cp", jar("sql", "-standalone").toString(), "SqlTool.java"));
   }
 
   @Test

@@ -3,6 +3,8 @@ package meridian.jdbc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,12 +74,13 @@ final class EmbeddedBackend {
     try {
       if (backend == null) {
         var startup = (StartupPacket.Startup) StartupPacket.decode(channel.receive());
+        var parameters = new LinkedHashMap<>(startup.parameters());
+        // pgjdbc passes on the JVM's zone, which may have a name that only Java knows, such as JST.
+        parameters.computeIfPresent(
+            "TimeZone", (_, zone) -> ZoneId.SHORT_IDS.getOrDefault(zone, zone));
         backend =
             Backend.start(
-                database,
-                startup.parameters(),
-                Backend.Options.standard().withHeldPortals(),
-                channel);
+                database, parameters, Backend.Options.standard().withHeldPortals(), channel);
         return true;
       }
       if (backend.step()) {

@@ -29,7 +29,10 @@ final class JdbcMetadata {
               case "supportsTransactionIsolationLevel" ->
                   given[0].equals(Connection.TRANSACTION_SERIALIZABLE);
               case "supportsResultSetConcurrency" -> given[1].equals(ResultSet.CONCUR_READ_ONLY);
-              case "supportsStoredProcedures", "supportsRefCursors" -> false;
+              case "supportsStoredProcedures",
+                  "supportsStoredFunctionsUsingCallSyntax",
+                  "supportsRefCursors" ->
+                  false;
               case "supportsOpenCursorsAcrossCommit" -> true;
               default -> wrapped(Proxies.delegate(method, pgjdbc, given), connection);
             });

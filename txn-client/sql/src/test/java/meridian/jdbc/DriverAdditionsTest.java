@@ -19,6 +19,7 @@ import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.util.List;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.rowset.serial.SerialBlob;
@@ -168,6 +169,21 @@ class DriverAdditionsTest extends Cases {
       assertEquals(at, row.getObject("at", Instant.class));
       assertEquals("[1]", row.getObject("j"));
       assertFalse(row.next());
+    }
+  }
+
+  @Test
+  void aSessionStartsInTheZoneOfTheJvm() throws SQLException {
+    TimeZone usual = TimeZone.getDefault();
+    try {
+      for (String zone : List.of("JST", "Asia/Tokyo", "GMT+09:00")) {
+        TimeZone.setDefault(TimeZone.getTimeZone(zone));
+        try (Connection other = local.connect()) {
+          assertEquals("9", Local.rows(other, "select extract(timezone_hour from now())"), zone);
+        }
+      }
+    } finally {
+      TimeZone.setDefault(usual);
     }
   }
 
