@@ -81,7 +81,7 @@ revoke usage on schema public from public
 grant all on schema public to public
 set standard_conforming_strings = off
 select 'a\tb\\' as a, E'\\n' as b, $$\n$$ as c, text'\101' as d
-select 'it\'s'
+select 'it\'s' -- refused
 reset standard_conforming_strings
 select 'a\tb'
 -- Expressions

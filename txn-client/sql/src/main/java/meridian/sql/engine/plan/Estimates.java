@@ -1,5 +1,6 @@
 package meridian.sql.engine.plan;
 
+import meridian.sql.engine.catalog.Batches;
 import static meridian.sql.engine.plan.Selectivity.expected;
 
 import java.util.List;
@@ -25,7 +26,7 @@ public final class Estimates {
   private static final double JOINED_ROW = 0.1;
 
   /// The cost of one key in a batch, beyond that of its rows.
-  static final double LOOKUP = 2;
+  static final double LOOKUP = 1;
 
   /// The size of an array or a function's result about which nothing is known.
   static final double UNKNOWN_SET = 10;
@@ -139,7 +140,17 @@ public final class Estimates {
                 rightKeys.stream().flatMapToDouble(key -> distinct(right, key).stream()))
             .max()
             .orElse(Math.max(2, Math.min(leftRows, rightRows)));
+    values = Math.max(values, Math.max(uniqueRows(left, leftKeys), uniqueRows(right, rightKeys)));
     return leftRows * rightRows / values;
+  }
+
+  /// Returns the size of a table if the keys include its primary key, and otherwise 0.
+  private static double uniqueRows(Relation side, List<Scalar> keys) {
+    return (side instanceof Relation.Filter filter ? filter.input() : side) instanceof Scan scan
+            && scan.table().indexes().getFirst().isUnique()
+            && keys.containsAll(Indexes.keys(scan, scan.table().indexes().getFirst()))
+        ? expected(scan).rows()
+        : 0;
   }
 
   /// Returns the number of different values in the table's column from which a key comes.
@@ -176,11 +187,19 @@ public final class Estimates {
     if (plan instanceof Join(_, var left, var right, _, var method)
         && right.outerColumns().intersects(Scalars.ids(left.columns()))) {
       boolean isBatched = method instanceof JoinMethod.Hash hash && !hash.isLookup();
-      return work(left) + rows(left) * (LOOKUP + work(right) / (isBatched ? UNKNOWN_SET : 1));
+      return work(left) + keys(left, method) * (LOOKUP + work(right) / (isBatched ? UNKNOWN_SET : 1));
     }
     double[] sum = {0};
     plan.forEach(input -> sum[0] += work(input), _ -> {});
     return sum[0];
+  }
+
+  /// The rows of one batch that have the same key share a lookup.
+  private static double keys(Relation left, JoinMethod method) {
+    double rows = rows(left);
+    return method instanceof JoinMethod.Hash(var keys, _, _) && keys.size() == 1
+        ? Math.min(rows, distinct(left, keys.getFirst()).orElse(rows) * Math.ceil(rows / Batches.SIZE))
+        : rows;
   }
 
   /// Like [#work], but also counts the rows that joins produce.

@@ -25,6 +25,9 @@ final class Joins {
   /// The cost below which no other order is tried.
   private static final double CHEAP_PLAN = 100;
 
+  /// A cross join may give few rows, but it multiplies those of all later joins.
+  private static final double CROSS_JOIN = 1_000;
+
   /// A condition that equates an expression over the left side with one over the right side.
   record Equality(Scalar condition, Scalar left, Scalar right) {}
 
@@ -71,7 +74,8 @@ final class Joins {
       if (plan.isPresent() && !input.outerColumns().intersects(Scalars.ids(join.columns()))) {
         parts.inputs().remove(input);
 
-        return Optional.of(parts.from(plan.get(), OptionalDouble.of(read)));
+        var first = new Input(input.written(), input.own(), plan.get(), input.columns(), input.outerColumns(), read);
+        return Optional.of(parts.from(first, OptionalDouble.of(read)));
       }
     }
     return Optional.empty();
@@ -105,15 +109,16 @@ final class Joins {
     Relation from(Input first) {
       var others = new ArrayList<>(inputs);
       others.remove(first);
-      return new Parts(others, between, last).from(first.plan(), OptionalDouble.empty());
+      return new Parts(others, between, last).from(first, OptionalDouble.empty());
     }
 
     /// Joins the inputs to one that has been taken from them.
-    Relation from(Relation first, OptionalDouble firstRows) {
+    Relation from(Input first, OptionalDouble firstRows) {
       List<Scalar> conditions = between;
       var missing = new BitSet();
       inputs.forEach(input -> missing.or(input.columns()));
-      Relation result = first;
+      Relation result = first.plan();
+ boolean mayReverse = firstRows.isEmpty() && !result.callsVolatileRoutine();
       while (!inputs.isEmpty()) {
         Relation left = result;
         double rows = Estimates.rows(left);
@@ -122,13 +127,21 @@ final class Joins {
             cheapest(
                 inputs,
                 missing,
-                input ->
-                    Estimates.joined(
-                        left, rows, input.plan(), applicable(open, missing, input).passed()));
+                input -> {
+                  List<Scalar> links = applicable(open, missing, input).passed();
+                  return Estimates.joined(left, rows, input.plan(), links)
+                      * (links.isEmpty() ? CROSS_JOIN : 1);
+                });
         Split applicable = applicable(conditions, missing, next);
         conditions = applicable.failed();
         missing.andNot(next.columns());
         result = join(Kind.INNER, left, next, applicable.passed(), firstRows);
+        if (mayReverse && next.rows() < rows && !next.outerColumns().intersects(first.columns())) {
+          // The second input may be able to look up the first.
+          Relation reversed = join(Kind.INNER, next.plan(), first, applicable.passed(), firstRows);
+          result = Estimates.work(reversed) < Estimates.work(result) ? reversed : result;
+        }
+        mayReverse = false;
       }
       return Pushdown.filter(result, last);
     }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.plan;
 
+import java.util.stream.IntStream;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +23,7 @@ import meridian.sql.engine.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates the share of the rows that pass conditions, from the statistics of the columns or else
-/// from fixed guesses. Conditions are taken to be independent.
+/// from fixed guesses. Separate conditions are taken to be independent.
 ///
 /// @param rows the assumed size of the table
 record Selectivity(Scan scan, double rows, boolean usesSample) {
@@ -129,10 +130,13 @@ record Selectivity(Scan scan, double rows, boolean usesSample) {
 
   /// @param positions the key columns, where one outside the table stands for an expression
   private double of(List<Integer> positions, Access.Search search) {
+    int next = search.prefix().size();
+    double[] shares =
+        IntStream.range(0, next).mapToDouble(i -> of(positions.get(i), search.prefix().get(i))).sorted().toArray();
     double share = 1;
-    int next = 0;
-    for (Access.Key key : search.prefix()) {
-      share *= of(positions.get(next++), key);
+    // The columns of one index often depend on each other, so each further one counts for less.
+    for (int i = 0; i < next; i++) {
+      share *= Math.pow(shares[i], 1.0 / (i + 1));
     }
     return search.hasBound() ? share * between(positions.get(next), search) : share;
   }

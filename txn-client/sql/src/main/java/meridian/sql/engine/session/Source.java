@@ -50,7 +50,12 @@ public record Source(String text, int charactersBefore, int tokens) {
   String withEscapeStrings() {
     var out = new StringBuilder();
     int copied = 0;
-    List<Token> all = Lexer.tokens(text, Profile.EXACT);
+    List<Token> all;
+    try {
+      all = Lexer.tokens(text, Profile.EXACT);
+    } catch (SqlError invalid) {
+      throw text.contains("\\'") ? escapedQuote() : invalid;
+    }
     boolean hasBody = all.getFirst().is("DO");
     for (Token token : all) {
       hasBody |= token.is("FUNCTION");
@@ -64,13 +69,17 @@ public record Source(String text, int charactersBefore, int tokens) {
       if (text.charAt(token.start()) == '\'') {
         // Without \', a string ends at the same place under both settings.
         if ((token.value().replace("\\\\", "") + "'").contains("\\'")) {
-          throw SqlError.unsupported("\\' in an ordinary string", "write '', or use E'...'");
+          throw escapedQuote();
         }
         out.append(text, copied, token.start()).append(" E");
         copied = token.start();
       }
     }
     return out.append(text, copied, text.length()).toString();
+  }
+
+  private static SqlError escapedQuote() {
+    return SqlError.unsupported("\\' in an ordinary string", "write '', or use E'...'");
   }
 
   /// Estimates the memory of the parsed statement.
