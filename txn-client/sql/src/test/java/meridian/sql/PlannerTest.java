@@ -12,13 +12,17 @@ import meridian.sql.engine.Client;
 import meridian.sql.engine.table.Cost;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /// Counts the rounds of reads of indexed queries. A scan of `sale` takes 31, and one of `buyer` 11.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlannerTest {
   private final Local local = new Local(1_000);
   private Client c = new Client(local.database());
@@ -45,11 +49,10 @@ class PlannerTest {
   }
 
   private Cost check(String result, int roundsMax, String query) {
+    String plan = c.rows("explain " + query);
     assertEquals(result, c.rows(query), query);
     Cost cost = c.cost();
-    assertTrue(
-        cost.rounds() > 0 && cost.rounds() <= roundsMax,
-        cost.rounds() + " rounds: " + c.rows("explain " + query));
+    assertTrue(cost.rounds() > 0 && cost.rounds() <= roundsMax, cost.rounds() + " rounds: " + plan);
     return cost;
   }
 
@@ -77,7 +80,9 @@ class PlannerTest {
     check("4", 3, "select sum(total) from sale where id = 5 or buyer = 8");
   }
 
+  /// It runs first, so that the other tests do not race with the analysis in the background.
   @Test
+  @Order(1)
   void indexedQueriesReadNoWholeTableWithOrWithoutAnalyze() {
     checkIndexedQueries();
     c.each("analyze verbose sale(state), buyer");
@@ -150,6 +155,25 @@ class PlannerTest {
                 .mapToObj(i -> 1_000 * i + ", " + (1_000 * i + 1))
                 .collect(Collectors.joining(", ", "execute counted(", ")"))));
     assertEquals(1, c.cost().rounds());
+  }
+
+  @Test
+  void extremesComeFromTheEndsOfIndexes() {
+    checkRows("1|30000", 2, "select min(id), max(id) from sale");
+    checkRows("10000", 1, "select max(buyer) from sale");
+    checkRows("20007", 1, "select max(id) from sale where buyer = 8");
+  }
+
+  /// UTF-16, and so an index, has U+FB01 after the emoji.
+  @Test
+  void anIndexKeepsTheOrderOfCodePoints() {
+    c.each(
+        "create table word(w text primary key)",
+        "insert into word values ('a'), ('a😀'), ('aﬁ'), ('b'), ('😀'), ('ﬁ')");
+    assertEquals("a;aﬁ;a😀;b;ﬁ;😀", c.rows("select w from word order by w"));
+    assertEquals("😀;ﬁ;b;a😀", c.rows("select w from word order by w desc limit 4"));
+    assertEquals("a😀;b;ﬁ", c.rows("select w from word where w > 'aﬁ' and w < '😀' order by w"));
+    assertEquals("😀", c.rows("select max(w) from word"));
   }
 
   @Test

@@ -136,8 +136,11 @@ final class Statements {
     return random.nextInt(4) == 0
         ? sql("update p set n = 1 from link where link.a = p.a and link.b >= {#key}")
         : sql(
-            "update p set a = a + {#int} where a {cmp} {#key}" + returning(),
-            "update q set b = {#int} - b",
+            // Keys are checked row by row, so new ones must not depend on the order of the rows.
+            "update p set a = a + (select max(a) - min(a) + 1 from p) where a {cmp} {#key}"
+                + returning(),
+            "update p set a = a + {#int} where a = {#key}" + returning(),
+            "update q set b = (select 2 * max(b) + 1 from q) - b",
             "update q set b = {#key} where b = {#key}");
   }
 

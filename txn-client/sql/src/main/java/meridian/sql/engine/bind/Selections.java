@@ -72,7 +72,13 @@ record Selections(ScalarBinder scalars) {
   /// Returns the value of `name.*` as one row.
   Scalar wholeRow(List<String> name) {
     return recordVariable(name)
-        .orElseGet(() -> scalars.scope().source(scalars.binder().catalog.local(name)).wholeRow().orElseThrow());
+        .orElseGet(
+            () ->
+                scalars
+                    .scope()
+                    .source(scalars.binder().catalog.local(name))
+                    .wholeRow()
+                    .orElseThrow());
   }
 
   private Optional<Scalar> recordVariable(List<String> name) {
@@ -100,7 +106,8 @@ record Selections(ScalarBinder scalars) {
                   Withdrawn.column(
                       name, SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", name)));
     }
-    Source source = scope.source(scalars.binder().catalog.local(parts.subList(0, parts.size() - 1)));
+    Source source =
+        scope.source(scalars.binder().catalog.local(parts.subList(0, parts.size() - 1)));
     return Scope.only(source.find(name), name)
         .or(() -> tableOid(source, name))
         .or(() -> source.wholeRow().flatMap(row -> new Calls(scalars).asAttribute(name, row)))

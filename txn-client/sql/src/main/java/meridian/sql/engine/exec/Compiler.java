@@ -60,7 +60,8 @@ public final class Compiler {
       case Relation.Aggregate aggregate -> new AggregateOperator(this, aggregate);
       case Relation.Window window -> new WindowOperator(this, window);
       case Relation.Sort sort -> new SortOperator(this, sort);
-      case Relation.IncrementalSort sort -> new IncrementalSortOperator(this, sort);
+      case Relation.IncrementalSort sort -> IncrementalSortOperator.of(this, sort);
+      case Relation.TextOrder texts -> IncrementalSortOperator.of(this, texts);
       case Relation.Batch(var input, var arrays) ->
           Streaming.withArrays(compile(input), over(input).compile(valuesOf(arrays)));
       case Relation.Limit limit -> new LimitOperator(this, limit);

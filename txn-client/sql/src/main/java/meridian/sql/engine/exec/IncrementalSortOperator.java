@@ -3,29 +3,76 @@ package meridian.sql.engine.exec;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Sorter;
 import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.SearchedValues;
 import org.jspecify.annotations.Nullable;
 
-/// Sorts each group of rows that are equal in the keys by which the input is already sorted.
+/// Sorts each group of adjacent rows in an input whose groups are already in order.
 final class IncrementalSortOperator implements Operator {
+  /// Tells which rows belong together, by the values of their keys.
+  private interface Groups {
+    /// Returns the test for the further rows of a group, or empty if its first row is the only one.
+    Optional<Predicate<@Nullable Object[]>> after(@Nullable Object[] first);
+  }
+
   private final Operator input;
   private final Evaluator[] keys;
   private final KeyOrder order;
-  private final KeyOrder presorted;
+  private final Groups groups;
   private final int account;
 
-  IncrementalSortOperator(Compiler compiler, Relation.IncrementalSort sort) {
-    this.input = compiler.compile(sort.input());
-    this.keys = compiler.over(sort.input()).compile(KeyOrder.keysOf(sort.order()));
-    this.order = new KeyOrder(sort.order());
-    this.presorted = new KeyOrder(sort.order().subList(0, sort.presorted()));
+  private IncrementalSortOperator(
+      Compiler compiler, Relation input, List<Relation.Order> order, Groups groups) {
+    this.input = compiler.compile(input);
+    this.keys = compiler.over(input).compile(KeyOrder.keysOf(order));
+    this.order = new KeyOrder(order);
+    this.groups = groups;
     this.account = compiler.slots.reserve(1);
+  }
+
+  static Operator of(Compiler compiler, Relation.IncrementalSort sort) {
+    var presorted = new KeyOrder(sort.order().subList(0, sort.presorted()));
+    return new IncrementalSortOperator(
+        compiler,
+        sort.input(),
+        sort.order(),
+        first -> Optional.of(next -> presorted.compare(first, next) == 0));
+  }
+
+  /// A group has the rows whose keys agree up to a high character.
+  static Operator of(Compiler compiler, Relation.TextOrder texts) {
+    List<Relation.Order> order = texts.order();
+    return new IncrementalSortOperator(
+        compiler,
+        texts.input(),
+        order,
+        first -> {
+          for (int i = 0; i < order.size(); i++) {
+            int key = i;
+            Optional<String> start = startOf(first[key]);
+            if (start.isPresent()) {
+              var earlier = new KeyOrder(order.subList(0, key));
+              return Optional.of(
+                  next -> earlier.compare(first, next) == 0 && start.equals(startOf(next[key])));
+            }
+          }
+          return Optional.empty();
+        });
+  }
+
+  private static Optional<String> startOf(@Nullable Object value) {
+    return value instanceof String text && SearchedValues.firstHighCharacter(text) >= 0
+        ? Optional.of(text.substring(0, SearchedValues.firstHighCharacter(text)))
+        : Optional.empty();
   }
 
   @Override
@@ -58,19 +105,25 @@ final class IncrementalSortOperator implements Operator {
       if (!hasEntry(wanted)) {
         return Optional.empty();
       }
+      Optional<Predicate<@Nullable Object[]>> belongs = groups.after(entries.getFirst());
+      if (belongs.isEmpty()) {
+        var single = new ArrayList<@Nullable Object[]>();
+        while (!entries.isEmpty() && groups.after(entries.getFirst()).isEmpty()) {
+          single.add(entries.removeFirst());
+        }
+        return Optional.of(Streaming.of(single, frame));
+      }
       var sorter = new Sorter(order, count, frame.account(account), frame.context());
-      @Nullable Object[] first = entries.getFirst();
-      for (int size = 1; hasEntry(size) && presorted.compare(first, entries.getFirst()) == 0; ) {
+      for (int size = 1; hasEntry(size) && belongs.get().test(entries.getFirst()); ) {
         sorter.add(entries.removeFirst());
         size = Math.min(size + 1, Batches.SIZE);
       }
       return Optional.of(Streaming.of(sorter.sorted(), frame));
     }
 
-    /// It reads one row more than is wanted, because only that shows the end of a group.
     private boolean hasEntry(int wanted) {
       if (entries.isEmpty() && !hasEnded) {
-        for (@Nullable Object[] row : rows.next(Math.min(wanted, Batches.SIZE - 1) + 1)) {
+        for (@Nullable Object[] row : rows.next(wanted)) {
           entries.add(Arrays.copyOf(Evaluator.all(keys, row, frame), keys.length + 1));
           entries.getLast()[keys.length] = row;
         }

@@ -70,7 +70,8 @@ public final class PlanText {
   private void write(Relation top, String margin) {
     var parts = new ArrayList<>(List.of(top));
     while (parts.getLast() instanceof Relation.Project
-        || parts.getLast() instanceof Relation.Filter) {
+        || parts.getLast() instanceof Relation.Filter
+        || parts.getLast() instanceof Relation.TextOrder) {
       parts.add(inputs(parts.getLast()).getFirst());
     }
     Relation operator = parts.getLast();
@@ -126,7 +127,7 @@ public final class PlanText {
       case Relation.Scan scan -> title(scan);
       case Relation.Values(var columns, var rows) ->
           columns.isEmpty() || rows.isEmpty() ? "Result" : "Values Scan";
-      case Relation.Project _, Relation.Filter _ -> "Result";
+      case Relation.Project _, Relation.Filter _, Relation.TextOrder _ -> "Result";
       case Relation.Expand expand ->
           expand.input().equals(Relation.Values.UNIT) ? "Function Scan" : "ProjectSet";
       case Relation.Join join -> title(join);

@@ -1,11 +1,11 @@
 package meridian.sql.engine.plan;
 
-import meridian.sql.engine.catalog.Batches;
 import static meridian.sql.engine.plan.Selectivity.expected;
 
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.DoubleStream;
+import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.JoinMethod;
 import meridian.sql.engine.tree.Relation;
@@ -50,6 +50,7 @@ public final class Estimates {
           case Relation.Project project -> rows(project.input());
           case Relation.Sort sort -> rows(sort.input());
           case Relation.IncrementalSort sort -> rows(sort.input());
+          case Relation.TextOrder texts -> rows(texts.input());
           case Relation.Batch batch -> rows(batch.input());
           case Relation.Lock lock -> rows(lock.input());
           case Relation.Window window -> rows(window.input());
@@ -187,7 +188,8 @@ public final class Estimates {
     if (plan instanceof Join(_, var left, var right, _, var method)
         && right.outerColumns().intersects(Scalars.ids(left.columns()))) {
       boolean isBatched = method instanceof JoinMethod.Hash hash && !hash.isLookup();
-      return work(left) + keys(left, method) * (LOOKUP + work(right) / (isBatched ? UNKNOWN_SET : 1));
+      return work(left)
+          + keys(left, method) * (LOOKUP + work(right) / (isBatched ? UNKNOWN_SET : 1));
     }
     double[] sum = {0};
     plan.forEach(input -> sum[0] += work(input), _ -> {});
@@ -198,7 +200,8 @@ public final class Estimates {
   private static double keys(Relation left, JoinMethod method) {
     double rows = rows(left);
     return method instanceof JoinMethod.Hash(var keys, _, _) && keys.size() == 1
-        ? Math.min(rows, distinct(left, keys.getFirst()).orElse(rows) * Math.ceil(rows / Batches.SIZE))
+        ? Math.min(
+            rows, distinct(left, keys.getFirst()).orElse(rows) * Math.ceil(rows / Batches.SIZE))
         : rows;
   }
 

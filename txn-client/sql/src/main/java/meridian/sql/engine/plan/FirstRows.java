@@ -116,7 +116,7 @@ record FirstRows(double wanted) {
     };
   }
 
-  private static boolean isSimple(Scalar condition) {
+  static boolean isSimple(Scalar condition) {
     return !Scalars.hasSubquery(condition) && !Scalars.isVolatile(condition);
   }
 }

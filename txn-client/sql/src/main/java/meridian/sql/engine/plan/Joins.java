@@ -74,7 +74,14 @@ final class Joins {
       if (plan.isPresent() && !input.outerColumns().intersects(Scalars.ids(join.columns()))) {
         parts.inputs().remove(input);
 
-        var first = new Input(input.written(), input.own(), plan.get(), input.columns(), input.outerColumns(), read);
+        var first =
+            new Input(
+                input.written(),
+                input.own(),
+                plan.get(),
+                input.columns(),
+                input.outerColumns(),
+                read);
         return Optional.of(parts.from(first, OptionalDouble.of(read)));
       }
     }
@@ -118,7 +125,7 @@ final class Joins {
       var missing = new BitSet();
       inputs.forEach(input -> missing.or(input.columns()));
       Relation result = first.plan();
- boolean mayReverse = firstRows.isEmpty() && !result.callsVolatileRoutine();
+      boolean mayReverse = firstRows.isEmpty() && !result.callsVolatileRoutine();
       while (!inputs.isEmpty()) {
         Relation left = result;
         double rows = Estimates.rows(left);

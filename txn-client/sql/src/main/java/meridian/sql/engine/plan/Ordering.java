@@ -18,6 +18,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.SearchedValues;
+import meridian.sql.engine.types.TextType;
 
 /// Replaces a sort by the order of an index, so that a page of a table costs only its own rows.
 ///
@@ -31,6 +32,13 @@ record Ordering(OptionalDouble wanted) {
 
   /// A plan whose rows are sorted by the first `keys` keys of an order.
   private record Sorted(Relation plan, int keys) {
+    Relation exact(List<Order> order) {
+      List<Order> served = order.subList(0, keys);
+      return served.stream().anyMatch(one -> one.key().type().base() instanceof TextType)
+          ? new Relation.TextOrder(plan, served)
+          : plan;
+    }
+
     Sorted under(UnaryOperator<Relation> operator) {
       return new Sorted(operator.apply(plan), keys);
     }
@@ -40,7 +48,7 @@ record Ordering(OptionalDouble wanted) {
     return new Ordering(OptionalDouble.empty())
         .sorted(input, order)
         .filter(sorted -> sorted.keys() == order.size())
-        .map(Sorted::plan)
+        .map(sorted -> sorted.exact(order))
         .orElseGet(() -> new Relation.Sort(input, order));
   }
 
@@ -61,8 +69,8 @@ record Ordering(OptionalDouble wanted) {
         .map(
             sorted ->
                 sorted.keys() == order.size()
-                    ? sorted.plan()
-                    : new Relation.IncrementalSort(sorted.plan(), order, sorted.keys()));
+                    ? sorted.exact(order)
+                    : new Relation.IncrementalSort(sorted.exact(order), order, sorted.keys()));
   }
 
   private Optional<Sorted> sorted(Relation plan, List<Order> order) {
@@ -149,7 +157,11 @@ record Ordering(OptionalDouble wanted) {
     int served = 0;
     for (Order one : order) {
       Scalar key = unlabeled(one.key());
-      boolean isOneRow = next == keys.size() && primary.isUnique() && !Scalars.isVolatile(key);
+      boolean isOneRow =
+          next == keys.size()
+              && primary.isUnique()
+              && !Scalars.isVolatile(key)
+              && !Scalars.hasSubquery(key);
       if (!isOneRow && !(key instanceof Scalar.Constant) && !keys.subList(0, next).contains(key)) {
         if (next == keys.size()
             || !keys.get(next).equals(key)

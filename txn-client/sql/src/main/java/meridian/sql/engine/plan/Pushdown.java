@@ -62,6 +62,10 @@ final class Pushdown {
       case Relation.Aggregate aggregate
           when aggregate.sets().size() == 1 && !aggregate.keys().isEmpty() ->
           through(aggregate, Pruning.valuesOf(aggregate.keys()), conditions);
+      case Relation.Aggregate aggregate ->
+          filter(
+              Extremes.plan(aggregate).orElseGet(() -> aggregate.mapInputs(Pushdown::alone)),
+              conditions);
       case Relation.Distinct distinct -> through(distinct, kept(distinct.keys()), conditions);
       case Relation.Window window -> through(window, kept(window.spec().partition()), conditions);
       case Relation.Expand expand -> through(expand, kept(expand.input().columns()), conditions);

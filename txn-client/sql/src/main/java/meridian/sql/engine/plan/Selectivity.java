@@ -1,6 +1,5 @@
 package meridian.sql.engine.plan;
 
-import java.util.stream.IntStream;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +11,7 @@ import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.tree.Access;
 import meridian.sql.engine.tree.Relation.Scan;
@@ -132,7 +132,10 @@ record Selectivity(Scan scan, double rows, boolean usesSample) {
   private double of(List<Integer> positions, Access.Search search) {
     int next = search.prefix().size();
     double[] shares =
-        IntStream.range(0, next).mapToDouble(i -> of(positions.get(i), search.prefix().get(i))).sorted().toArray();
+        IntStream.range(0, next)
+            .mapToDouble(i -> of(positions.get(i), search.prefix().get(i)))
+            .sorted()
+            .toArray();
     double share = 1;
     // The columns of one index often depend on each other, so each further one counts for less.
     for (int i = 0; i < next; i++) {

@@ -152,6 +152,15 @@ public sealed interface Relation {
     }
   }
 
+  /// Corrects the order of rows that an index has sorted by the UTF-16 of their texts. See
+  /// [SearchedValues#firstHighCharacter].
+  record TextOrder(Relation input, List<Order> order) implements Relation {
+    @Override
+    public List<Column> columns() {
+      return input.columns();
+    }
+  }
+
   /// Adds columns that hold an array: the values of an expression for a whole batch of rows. A plan
   /// that runs for each row can thus read the keys of all those rows in one round trip.
   record Batch(Relation input, List<Definition> arrays) implements Relation {
@@ -260,6 +269,8 @@ public sealed interface Relation {
       case Sort(var from, var order) -> new Sort(input.apply(from), mapOrder(order, scalar));
       case IncrementalSort(var from, var order, int presorted) ->
           new IncrementalSort(input.apply(from), mapOrder(order, scalar), presorted);
+      case TextOrder(var from, var order) ->
+          new TextOrder(input.apply(from), mapOrder(order, scalar));
       case Batch(var from, var arrays) ->
           new Batch(input.apply(from), mapDefinitions(arrays, scalar));
       case Distinct(var from, var keys) ->

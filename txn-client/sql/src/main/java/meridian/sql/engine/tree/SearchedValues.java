@@ -24,7 +24,21 @@ public final class SearchedValues {
   private static final long SECOND = 1_000_000;
   private static final long DAY = 86_400 * SECOND;
 
+  private static final char LAST_LOW_CHARACTER = Character.MIN_SURROGATE - 1;
+
   private SearchedValues() {}
+
+  /// Returns the index of the first character from U+D800 on, or -1. Keys are in the order of
+  /// UTF-16, which has U+E000 to U+FFFF after all higher characters. Up to that index, the orders
+  /// agree.
+  public static int firstHighCharacter(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > LAST_LOW_CHARACTER) {
+        return i;
+      }
+    }
+    return -1;
+  }
 
   /// Whether `=` and `<` between two types agree with the order of the first.
   public static boolean orderAlike(Type<?> key, Type<?> value) {
@@ -58,6 +72,10 @@ public final class SearchedValues {
       String start = startOfPattern((String) value);
       return isHigh ? above(start) : Optional.of(new Table.Bound(start, true));
     }
+    if (key instanceof TextType && value instanceof String text && firstHighCharacter(text) >= 0) {
+      String start = text.substring(0, firstHighCharacter(text));
+      return isHigh ? above(start) : Optional.of(new Table.Bound(start + LAST_LOW_CHARACTER, true));
+    }
     return orderAlike(key, type)
         ? of(value, key).map(one -> new Table.Bound(one, end.kind() == Access.End.Kind.INCLUSIVE))
         : nearTime(value, type, isHigh, key, zone).map(one -> new Table.Bound(one, true));
@@ -78,7 +96,7 @@ public final class SearchedValues {
   private static Optional<Table.Bound> above(String start) {
     for (int i = start.length() - 1; i >= 0; i--) {
       char next = (char) (start.charAt(i) + 1);
-      if (next > 0 && next < Character.MIN_SURROGATE) {
+      if (next > ' ' && next <= LAST_LOW_CHARACTER) {
         return Optional.of(new Table.Bound(start.substring(0, i) + next, false));
       }
     }
