@@ -1,49 +1,16 @@
 package meridian.sql.syntax;
 
-import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Access;
 
-/// A statement without expressions, which the session executes instead of H2.
+/// A utility statement without expressions.
 public sealed interface Control extends Statement {
-  /// BEGIN or START TRANSACTION.
-  ///
-  /// @param isStronger whether it asks for a level above READ COMMITTED
-  record Begin(boolean isReadOnly, boolean isStronger) implements Control {}
-
-  /// COMMIT or END.
-  record Commit() implements Control {}
-
-  /// ROLLBACK or ABORT.
-  record Rollback() implements Control {}
-
-  /// SAVEPOINT.
-  record Savepoint(String name) implements Control {}
-
-  /// ROLLBACK TO SAVEPOINT.
-  record RollbackTo(String name) implements Control {}
-
-  /// RELEASE SAVEPOINT.
-  record Release(String name) implements Control {}
-
   /// DO, with the text of its block.
   record Do(String body) implements Control {}
 
-  /// SET AUTOCOMMIT.
-  record SetAutoCommit(boolean isOn) implements Control {}
-
-  /// SET READS, with the text that follows.
-  record SetReads(String level) implements Control {}
-
   /// SET CONSTRAINTS, of all if it names none.
   record SetConstraints(List<List<String>> names, boolean defers) implements Control {}
-
-  /// SHOW READS.
-  record ShowReads() implements Control {}
-
-  /// SET of `lock_timeout`, `meridian.read_committed` or `meridian.large_changes`, in lower case.
-  record SetLocking(String name, String value) implements Control {}
 
   /// GRANT or REVOKE.
   ///
@@ -122,12 +89,4 @@ public sealed interface Control extends Statement {
 
   /// ALTER TABLE ... SET (replicated).
   record SetReplicated(List<String> table, boolean isReplicated) implements OnPlacement {}
-
-  /// SET of `meridian.home` or `default_tablespace`, in lower case; the value may be empty.
-  record SetPlacement(String name, String value) implements Control {}
-
-  /// RESTART WITH, of a sequence or of a table's identity column.
-  ///
-  /// @param column empty if the name is that of the sequence
-  record Restart(List<String> name, Optional<String> column, BigInteger next) implements Control {}
 }

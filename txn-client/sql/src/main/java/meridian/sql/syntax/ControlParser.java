@@ -1,18 +1,12 @@
 package meridian.sql.syntax;
 
-import java.math.BigInteger;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
-/// Parses the statements that H2 does not execute.
+/// Parses a [Control] statement, or a change of a table's expiry policy.
 record ControlParser(Tokens in) {
-  private static final Set<String> LOCK_SETTINGS =
-      Token.words("lock_timeout meridian.read_committed meridian.large_changes");
-
   /// Returns empty, and reads nothing, unless such a statement comes next.
   Optional<Statement> statement() {
     int first = in.index();
@@ -39,38 +33,19 @@ record ControlParser(Tokens in) {
       return whole("DROP TABLESPACE [IF EXISTS] name", new PlacementParser(in)::drop);
     }
     return switch (verb) {
-      case "BEGIN" -> Optional.of(begin());
-      case "START" -> in.after("TRANSACTION", this::begin);
-      case "COMMIT", "END" -> {
-        in.takeAny("WORK", "TRANSACTION");
-        yield Optional.of(new Control.Commit());
-      }
-      case "ROLLBACK", "ABORT" -> {
-        in.takeAny("WORK", "TRANSACTION");
-        yield Optional.of(
-            in.take("TO") ? new Control.RollbackTo(savepoint()) : new Control.Rollback());
-      }
-      case "SAVEPOINT" -> Optional.of(new Control.Savepoint(savepointName()));
-      case "RELEASE" -> Optional.of(new Control.Release(savepoint()));
       case "GRANT", "REVOKE" ->
           whole(GrantParser.USAGE, new GrantParser(in, verb.equals("REVOKE"))::statement);
       case "SET" ->
-          in.take("READS")
-              ? Optional.of(reads())
-              : in.take("CONSTRAINTS")
-                  ? whole("SET CONSTRAINTS ALL | name, ... DEFERRED | IMMEDIATE", this::constraints)
-                  : lockSetting();
+          in.take("CONSTRAINTS")
+              ? whole("SET CONSTRAINTS ALL | name, ... DEFERRED | IMMEDIATE", this::constraints)
+              : Optional.empty();
       case "SHOW" ->
-          in.take("GRANTS")
-              ? whole("SHOW GRANTS FOR name", this::showGrants)
-              : in.after("READS", Control.ShowReads::new);
+          in.take("GRANTS") ? whole("SHOW GRANTS FOR name", this::showGrants) : Optional.empty();
       case "CHECK" ->
           in.take("TABLE")
               ? whole("CHECK TABLE name, ...", () -> new Control.CheckTables(in.list(in::relation)))
               : Optional.empty();
       case "ANALYZE", "ANALYSE" -> whole("ANALYZE [name, ...]", this::analyze);
-      case "VACUUM" ->
-          hasAnalyze() ? whole("ANALYZE [name, ...]", this::analyze) : Optional.empty();
       case "REINDEX" -> whole("REINDEX INDEX name, or REINDEX TABLE name", this::reindex);
       case "ALTER" -> alter();
       default -> Optional.empty();
@@ -87,70 +62,10 @@ record ControlParser(Tokens in) {
     return Optional.of(statement);
   }
 
-  private Statement begin() {
-    in.takeAny("WORK", "TRANSACTION");
-    boolean isReadOnly = false;
-    boolean isStronger = false;
-    while (!in.isAtEnd()) {
-      switch (in.takeAny(
-          "ISOLATION LEVEL SERIALIZABLE",
-          "ISOLATION LEVEL REPEATABLE READ",
-          "ISOLATION LEVEL READ COMMITTED",
-          "ISOLATION LEVEL READ UNCOMMITTED",
-          "READ ONLY",
-          "READ WRITE")) {
-        case "ISOLATION LEVEL SERIALIZABLE", "ISOLATION LEVEL REPEATABLE READ" -> isStronger = true;
-        case "READ ONLY" -> isReadOnly = true;
-        case "" ->
-            throw new SqlError(
-                "0A000",
-                "expected ISOLATION LEVEL, READ ONLY or READ WRITE as a transaction mode, found: "
-                    + in.rest());
-        default -> {}
-      }
-      in.take(",");
-    }
-    return new Control.Begin(isReadOnly, isStronger);
-  }
-
-  private String savepoint() {
-    if (in.peek(1).category() != Token.Category.END) {
-      in.take("SAVEPOINT");
-    }
-    return savepointName();
-  }
-
-  private String savepointName() {
-    return in.is(Token.Category.QUOTED) ? in.name() : in.name().toLowerCase(Locale.ROOT);
-  }
-
-  private Statement reads() {
-    in.takeAny("TO", "=");
-    return new Control.SetReads(in.rest());
-  }
-
   private Statement constraints() {
     return new Control.SetConstraints(
         in.take("ALL") ? List.of() : in.list(in::qualifiedName),
         in.expectAny("DEFERRED", "IMMEDIATE").equals("DEFERRED"));
-  }
-
-  private Optional<Statement> lockSetting() {
-    in.take("SESSION");
-    if (!in.isName()) {
-      return Optional.empty();
-    }
-    String name = String.join(".", in.qualifiedName()).toLowerCase(Locale.ROOT);
-    boolean isOfPlacement = name.equals("meridian.home") || name.equals("default_tablespace");
-    if (!(isOfPlacement || LOCK_SETTINGS.contains(name)) || in.takeAny("TO", "=").isEmpty()) {
-      return Optional.empty();
-    }
-    if (isOfPlacement) {
-      return Optional.of(
-          new Control.SetPlacement(name, in.take("DEFAULT") ? "" : in.next().value()));
-    }
-    String value = in.is(Token.Category.STRING) ? in.next().value() : in.rest();
-    return Optional.of(new Control.SetLocking(name, value.toLowerCase(Locale.ROOT)));
   }
 
   private Statement showGrants() {
@@ -158,19 +73,9 @@ record ControlParser(Tokens in) {
     return new Control.ShowGrants(in.label());
   }
 
-  private boolean hasAnalyze() {
-    for (int i = 0; in.peek(i).category() != Token.Category.END; i++) {
-      if (in.peek(i).is("ANALYZE") || in.peek(i).is("ANALYSE")) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /// Options and column lists have no effect.
   private Statement analyze() {
-    Stream.of("FULL", "FREEZE", "VERBOSE", "ANALYZE", "ANALYSE", "VERBOSE", "TABLE")
-        .forEach(in::take);
+    in.take("VERBOSE");
     in.skipGroup();
     return new Control.Analyze(
         in.isAtEnd()
@@ -196,21 +101,19 @@ record ControlParser(Tokens in) {
       throw new SqlError(
           "0A000", "ALTER CATALOG UPGRADE is no longer needed: remove the statement");
     }
-    String kind = in.takeAny("SEQUENCE", "TABLE");
-    if (kind.equals("TABLE")
-        && !in.peek(1).is(".")
+    if (!in.take("TABLE")) {
+      return Optional.empty();
+    }
+    if (!in.peek(1).is(".")
         && !in.peek(1).is("SET")
         && !in.peek(1).is("DROP")
         && !in.peek(1).is("ALTER")) {
       in.take("ONLY");
     }
-    if (kind.isEmpty() || !in.peek().isName()) {
+    if (!in.peek().isName()) {
       return Optional.empty();
     }
     List<String> name = in.relation();
-    if (kind.equals("SEQUENCE")) {
-      return restart(name, Optional.empty());
-    }
     Optional<Statement> move = new PlacementParser(in).move(name);
     if (move.isPresent()) {
       return move;
@@ -221,15 +124,6 @@ record ControlParser(Tokens in) {
     if (in.take("SET", "EXPIRY")) {
       return Optional.of(new Statement.Expiry(name, Optional.of(in.enclosed(in::label))));
     }
-    return in.takeAny("ALTER COLUMN", "ALTER").isEmpty() || !in.peek().isName()
-        ? Optional.empty()
-        : restart(name, Optional.of(in.label()));
-  }
-
-  private Optional<Statement> restart(List<String> name, Optional<String> column) {
-    String number = in.takeAny("RESTART WITH", "RESTART").isEmpty() ? "" : in.rest();
-    return number.matches("-? ?\\d+")
-        ? Optional.of(new Control.Restart(name, column, new BigInteger(number.replace(" ", ""))))
-        : Optional.empty();
+    return Optional.empty();
   }
 }

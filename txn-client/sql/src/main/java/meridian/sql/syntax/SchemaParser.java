@@ -21,12 +21,10 @@ record SchemaParser(Tokens in, QueryParser queries) {
   }
 
   Statement statement() {
-    int start = in.index();
     Optional<Statement> control = new ControlParser(in).statement();
-    if (control.isPresent() && !(control.get() instanceof Control.Restart)) {
+    if (control.isPresent()) {
       return control.get();
     }
-    in.seek(start);
     return switch (in.next().key()) {
       case "CREATE" -> new CreateParser(in, queries, this).statement();
       case "ALTER" -> new AlterParser(in, elements(), this).statement();
