@@ -125,6 +125,7 @@ final class Application020 {
     check(
         one(sql, "select country from city where name = 'Zoë''s'").equals("none"),
         "the added column");
+    SqlAnswers.checkTables(new SqlSession(sql));
     try (Database ada = connect(ADA);
         Connection adaSql = jdbc(ADA)) {
       ada.get(Key.utf8("cart/1"));

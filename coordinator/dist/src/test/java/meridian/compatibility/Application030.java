@@ -253,6 +253,7 @@ final class Application030 {
       check(
           sql.run("select id from city where name = '台北'").getLast().equals(List.of("2")),
           "a table");
+      SqlAnswers.checkTables(sql);
     }
     try (Database ada = connect(ADA)) {
       check(ada.get(key("cart/1")).isPresent(), "ada's role");
@@ -354,13 +355,13 @@ final class Application030 {
 
   private static void throughJdbc() throws Exception {
     try (var sql = jdbc(ROOT)) {
-      SqlAnswers.compare(sql, "jdbc", ANSWERS);
+      SqlAnswers.convert(sql);
+      SqlAnswers.compare(sql, "postgres", ANSWERS);
       try (ResultSet table =
           sql.connection().getMetaData().getTables(null, null, "p_altered", null)) {
         check(table.next() && "a table's comment".equals(table.getString("REMARKS")), "a comment");
       }
-      sql.run(
-          "check table j_types, p_types, j_sale, p_sale, j_generated, p_generated, j_child, p_child");
+      SqlAnswers.checkTables(sql);
       sql.run("insert into p_expiring values (3, '2001-01-01 00:00:00+00')");
       for (int i = 0; i < 300 && sql.run("select * from p_expiring").size() > 3; i++) {
         Thread.sleep(100);

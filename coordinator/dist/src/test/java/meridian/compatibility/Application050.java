@@ -149,15 +149,13 @@ final class Application050 {
   private static void compare(String driver) throws Exception {
     for (Caller caller : callers(driver)) {
       try (SqlSession sql = caller.connect()) {
-        SqlAnswers.compare(sql, caller.toString(), ANSWERS);
-      }
-    }
-    if (driver.equals("jdbc")) {
-      try (SqlSession sql = Application030.jdbc(ROOT)) {
-        for (String prefix : PREFIXES) {
-          sql.run(
-              "check table X_types, X_generated, X_results, X_account, X_placed, X_everywhere, X_homed"
-                  .replace("X_", prefix));
+        if (driver.equals("jdbc")) {
+          SqlAnswers.convert(sql);
+        }
+        var recorded = new Caller("postgres", caller.user(), caller.database());
+        SqlAnswers.compare(sql, recorded.toString(), ANSWERS);
+        if (caller.user().equals("root")) {
+          SqlAnswers.checkTables(sql);
         }
       }
     }
@@ -221,6 +219,7 @@ final class Application050 {
     stock(db, "upgrading");
     try (SqlSession sql = Application030.jdbc(ROOT)) {
       check(sql.run("select * from j_city").size() == 5, "a table of the previous release");
+      SqlAnswers.checkTables(sql);
     }
   }
 }

@@ -70,6 +70,8 @@ final class SqlAnswers {
     return lines;
   }
 
+  /// @param driver whose recorded answers to expect. JDBC has the same dialect as a gateway, and so
+  ///   must give that one's answers.
   static void compare(SqlSession sql, String driver, Path file) throws Exception {
     int count = 0;
     for (String line : Files.readAllLines(file)) {
@@ -87,6 +89,24 @@ final class SqlAnswers {
       }
     }
     check(count > 0, "no answers were recorded through " + driver);
+  }
+
+  /// Stores the definitions in the newest format, as the first schema change after an upgrade does.
+  static void convert(SqlSession sql) throws SQLException {
+    sql.run("create table converted(id int check (id > 0))");
+    sql.run("drop table converted");
+  }
+
+  /// Requires that CHECK TABLE finds no problem in any table.
+  static void checkTables(SqlSession sql) throws SQLException {
+    List<List<String>> tables =
+        sql.run(
+            "select oid::regclass::text from pg_class where relkind in ('r', 'm') and relnamespace::regnamespace::text not in ('pg_catalog', 'information_schema')");
+    check(tables.size() > 1, "the database has tables");
+    for (List<String> table : tables.subList(1, tables.size())) {
+      List<List<String>> findings = sql.run("check table " + table.getFirst());
+      check(findings.size() == 2 && findings.getLast().getLast().endsWith("all well"), "" + findings);
+    }
   }
 
   private static String withoutMessage(String answer) {

@@ -20,9 +20,9 @@ import meridian.sql.syntax.SqlError;
 
 /// Gives a changed catalog the form that release 0.5.0 reads, if it has one.
 ///
-/// Nothing prints H2's dialect, so each text is replaced by the stored one that it came from. The
-/// result is then translated again, and must be the changed catalog. That check refuses every new
-/// expression, and every rename that would leave a stored text behind.
+/// Only [PlainDefaults] can be printed in H2's dialect, so each other text is replaced by the stored
+/// one that it came from. The result is then translated again, and must be the changed catalog. That
+/// check refuses every other new expression, and every rename that would leave a stored text behind.
 final class Downgrade {
   /// The encodings that release 0.5.0 knows.
   private static final Pattern TYPE =
@@ -34,11 +34,13 @@ final class Downgrade {
   private final Catalog stored;
   private final Catalog translated;
   private final Catalog changed;
+  private final PlainDefaults defaults;
 
   Downgrade(Catalog stored, Catalog changed) {
     this.stored = stored;
     this.translated = new Upgrade(stored).catalog();
     this.changed = changed;
+    this.defaults = new PlainDefaults(changed);
   }
 
   /// @throws SqlError if release 0.5.0 would misread the change
@@ -82,13 +84,19 @@ final class Downgrade {
       return stored.get(definition.number());
     }
     return switch (definition) {
-      case TableDefinition table -> predecessor(table).map(was -> table(table, was)).orElse(table);
+      case TableDefinition table when isOnlyStamped(table) ->
+          stored.table(table.number()).orElseThrow().stamped(table.stamp());
+      case TableDefinition table -> defaults.rewritten(predecessor(table).map(was -> table(table, was)).orElse(table));
       case ViewDefinition view when old instanceof ViewDefinition was ->
           was.commented(view.comment())
               .reading(was.query(), was.tables().stream().map(this::successor).toList());
       case Definition.Domain _, Definition.Trigger _ when old != null -> old;
       default -> definition;
     };
+  }
+
+  private boolean isOnlyStamped(TableDefinition table) {
+    return translated.table(table.number()).filter(old -> old.stamped(table.stamp()).equals(table)).isPresent();
   }
 
   /// TRUNCATE and some changes of columns give a table a new number.
@@ -108,7 +116,7 @@ final class Downgrade {
             .orElse(number);
   }
 
-  private static TableDefinition table(TableDefinition table, TableDefinition old) {
+  private TableDefinition table(TableDefinition table, TableDefinition old) {
     return table
         .named(spelled(table.name(), old.name()))
         .mapColumns(
@@ -126,10 +134,10 @@ final class Downgrade {
     return name.equalsIgnoreCase(old) ? old : name;
   }
 
-  private static ColumnDefinition column(ColumnDefinition column, ColumnDefinition old) {
+  private ColumnDefinition column(ColumnDefinition column, ColumnDefinition old) {
     boolean hasText =
-        column.filling() instanceof Filling.Default
-            || column.filling() instanceof Filling.Generated;
+        column.filling() instanceof Filling.Generated
+            || (column.filling() instanceof Filling.Default && defaults.rewritten(column).equals(column));
     return column
         .named(spelled(column.name(), old.name()))
         .with(hasText ? old.filling() : column.filling())
@@ -212,6 +220,9 @@ final class Downgrade {
   }
 
   private boolean areSame(Definition wanted, Definition reread) {
+    if (wanted instanceof TableDefinition table && reread instanceof TableDefinition other) {
+      return table.equals(other) || defaults.rewritten(table).equals(defaults.rewritten(other));
+    }
     if (!(wanted instanceof ViewDefinition view && reread instanceof ViewDefinition other)) {
       return wanted.equals(reread);
     }
