@@ -40,7 +40,7 @@ final class Downgrade {
     this.stored = stored;
     this.translated = new Upgrade(stored).catalog();
     this.changed = changed;
-    this.defaults = new PlainDefaults(changed);
+    this.defaults = new PlainDefaults(changed, stored);
   }
 
   /// @throws SqlError if release 0.5.0 would misread the change

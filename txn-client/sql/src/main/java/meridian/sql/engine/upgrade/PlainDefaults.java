@@ -14,7 +14,9 @@ import meridian.sql.syntax.Token;
 
 /// Writes the simplest defaults in H2's dialect, in which they have the same values: a number, a
 /// boolean, a text, the present time, and the next value of a sequence.
-record PlainDefaults(Catalog catalog) {
+///
+/// @param stored has the names as release 0.5.0 spells them
+record PlainDefaults(Catalog catalog, Catalog stored) {
   private static final Pattern TEXT =
       Pattern.compile("(?s)('(?:[^']|'')*+')::(text|character varying)");
   private static final Pattern NEXT_VALUE =
@@ -53,7 +55,8 @@ record PlainDefaults(Catalog catalog) {
     if (isInteger
         && next.matches()
         && catalog.get(Long.parseLong(next.group(1))) instanceof Definition.Sequence sequence) {
-      return Optional.of("NEXT VALUE FOR \"main\"." + Token.quoted(sequence.name()));
+      String name = stored.named(sequence.name()).orElse(sequence).name();
+      return Optional.of("NEXT VALUE FOR \"main\"." + Token.quoted(name));
     }
     return Optional.empty();
   }
