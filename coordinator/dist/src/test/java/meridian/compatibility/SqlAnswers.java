@@ -105,7 +105,8 @@ final class SqlAnswers {
     check(tables.size() > 1, "the database has tables");
     for (List<String> table : tables.subList(1, tables.size())) {
       List<List<String>> findings = sql.run("check table " + table.getFirst());
-      check(findings.size() == 2 && findings.getLast().getLast().endsWith("all well"), "" + findings);
+      check(
+          findings.size() == 2 && findings.getLast().getLast().endsWith("all well"), "" + findings);
     }
   }
 

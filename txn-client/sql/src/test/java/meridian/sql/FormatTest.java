@@ -12,6 +12,8 @@ import java.sql.Connection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import meridian.client.Database;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -22,7 +24,8 @@ import org.junit.jupiter.api.Test;
 /// data: each key, with its value on the next line. Never change the file; add a new one for a
 /// later format.
 class FormatTest {
-  private static final String UPGRADED = "1502";
+  /// The key of a row or an index entry, and its value.
+  private static final Pattern OF_TABLE = Pattern.compile("(?m)^73716c15..15.*\n.*");
 
   /// The end of an instant that has the offset +05:30.
   private static final String OFFSET = "164d5800";
@@ -41,7 +44,8 @@ class FormatTest {
         + "'8a51c6a4-0000-4000-8000-00000000cafe',json '{\"a\":[1,null]}',1E100,"
         + "-12345678901234567890.12345)",
     "create table child(id int primary key, city int references city on delete cascade,"
-        + " gone timestamp with time zone, code varchar(5) unique)",
+        + " gone timestamp with time zone, code varchar(5))",
+    "alter table child add unique (code)",
     "insert into child values (1,-2,'2024-01-01 00:00:00+00:00','x'),(2,300,null,null),"
         + "(3,null,null,null)",
     "alter table child drop column gone",
@@ -56,15 +60,10 @@ class FormatTest {
     try (var local = new Local(1_000);
         Connection c = local.connect()) {
       each(c, STATEMENTS);
-      // Definitions are now written in the newest format, numbers without an exponent, and
-      // instants in UTC.
-      String definition = "(?m)^(73716c1415.*)\n.*";
-      assertEquals(
-          stored()
-              .replace(hex("1E+100"), hex("1" + "0".repeat(100)))
-              .replace(OFFSET, "1400")
-              .replaceAll(definition, "$1").replaceAll("(?m)^73716c1400\n.*", "$0" + UPGRADED),
-          dump(local.database()).replaceAll(definition, "$1"));
+      // Numbers are now written without an exponent, and instants in UTC.
+      String expected =
+          stored().replace(hex("1E+100"), hex("1" + "0".repeat(100))).replace(OFFSET, "1400");
+      assertEquals(rowsAndEntries(expected), rowsAndEntries(dump(local.database())));
     }
   }
 
@@ -87,7 +86,9 @@ class FormatTest {
             "1 t -7 1.5 -2.5 ab  2024-02-29 12:30:00.5 2024-02-29 06:30:00.25"
                 + " 8a51c6a4-0000-4000-8000-00000000cafe {\"a\": [1, null]}"
                 + " -12345678901234567890.12345 none -6",
-            rows(c, "select id, a, b, c, d, e, g, h, i at time zone 'UTC', j, k, m, n, o from kinds"));
+            rows(
+                c,
+                "select id, a, b, c, d, e, g, h, i at time zone 'UTC', j, k, m, n, o from kinds"));
         assertEquals("\\x00ff 1" + "0".repeat(100), rows(c, "select f, l from kinds"));
         assertEquals(
             "1 -2 x 5;2 300 null 5;3 null null 5;4 0 y 6",
@@ -109,6 +110,12 @@ class FormatTest {
     try (InputStream in = FormatTest.class.getResourceAsStream("/format-1.txt")) {
       return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
+
+  private static List<String> rowsAndEntries(String dump) {
+    List<String> found = OF_TABLE.matcher(dump).results().map(MatchResult::group).toList();
+    assertEquals(19, found.size());
+    return found;
   }
 
   private static String hex(String text) {

@@ -20,9 +20,10 @@ import meridian.sql.syntax.SqlError;
 
 /// Gives a changed catalog the form that release 0.5.0 reads, if it has one.
 ///
-/// Only [PlainDefaults] can be printed in H2's dialect, so each other text is replaced by the stored
-/// one that it came from. The result is then translated again, and must be the changed catalog. That
-/// check refuses every other new expression, and every rename that would leave a stored text behind.
+/// Only [PlainDefaults] can be printed in H2's dialect, so each other text is replaced by the
+/// stored one that it came from. The result is then translated again, and must be the changed
+/// catalog. That check refuses every other new expression, and every rename that would leave a
+/// stored text behind.
 final class Downgrade {
   /// The encodings that release 0.5.0 knows.
   private static final Pattern TYPE =
@@ -86,7 +87,8 @@ final class Downgrade {
     return switch (definition) {
       case TableDefinition table when isOnlyStamped(table) ->
           stored.table(table.number()).orElseThrow().stamped(table.stamp());
-      case TableDefinition table -> defaults.rewritten(predecessor(table).map(was -> table(table, was)).orElse(table));
+      case TableDefinition table ->
+          defaults.rewritten(predecessor(table).map(was -> table(table, was)).orElse(table));
       case ViewDefinition view when old instanceof ViewDefinition was ->
           was.commented(view.comment())
               .reading(was.query(), was.tables().stream().map(this::successor).toList());
@@ -96,7 +98,10 @@ final class Downgrade {
   }
 
   private boolean isOnlyStamped(TableDefinition table) {
-    return translated.table(table.number()).filter(old -> old.stamped(table.stamp()).equals(table)).isPresent();
+    return translated
+        .table(table.number())
+        .filter(old -> old.stamped(table.stamp()).equals(table))
+        .isPresent();
   }
 
   /// TRUNCATE and some changes of columns give a table a new number.
@@ -137,7 +142,8 @@ final class Downgrade {
   private ColumnDefinition column(ColumnDefinition column, ColumnDefinition old) {
     boolean hasText =
         column.filling() instanceof Filling.Generated
-            || (column.filling() instanceof Filling.Default && defaults.rewritten(column).equals(column));
+            || (column.filling() instanceof Filling.Default
+                && defaults.rewritten(column).equals(column));
     return column
         .named(spelled(column.name(), old.name()))
         .with(hasText ? old.filling() : column.filling())

@@ -42,7 +42,8 @@ record PlainDefaults(Catalog catalog, Catalog stored) {
     Matcher next = NEXT_VALUE.matcher(sql);
     boolean isInteger = type.matches("SMALLINT|INTEGER|BIGINT");
     if ((isInteger && bare.matches("-?\\d{1,18}"))
-        || (type.matches("NUMERIC[^A]*|DECFLOAT|DOUBLE PRECISION") && bare.matches("-?\\d+(\\.\\d+)?"))
+        || (type.matches("NUMERIC[^A]*|DECFLOAT|DOUBLE PRECISION")
+            && bare.matches("-?\\d+(\\.\\d+)?"))
         || (type.equals("BOOLEAN") && bare.matches("TRUE|FALSE"))) {
       return Optional.of(bare);
     }

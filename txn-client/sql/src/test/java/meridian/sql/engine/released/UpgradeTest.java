@@ -196,7 +196,7 @@ class UpgradeTest {
     for (String change :
         List.of(
             "0A000 create table n(id int default 1 + 1)",
-"0A000 create table n(id int default 1.5)",
+            "0A000 create table n(id int default 1.5)",
             "0A000 create table n(id int check (id > 0))",
             "0A000 create table n(span interval)",
             "0A000 create table n(clock timetz)",
@@ -224,11 +224,11 @@ class UpgradeTest {
             "ok comment on table p_customer is 'text'",
             "ok alter type p_mood add value 'angry'",
             "ok create table filled(id serial, n numeric(4,1) default -1.5, b bool default true, t text default 'it''s', at timestamptz default now())",
-"ok alter table p_t add more int not null default 4",
-"ok alter table p_touched alter note set default 'none'",
-"ok alter sequence p_app.ids restart with 100",
-"ok reindex table p_customer",
-"ok create sequence numbers",
+            "ok alter table p_t add more int not null default 4",
+            "ok alter table p_touched alter note set default 'none'",
+            "ok alter sequence p_app.ids restart with 100",
+            "ok reindex table p_customer",
+            "ok create sequence numbers",
             "ok create schema more",
             "ok truncate p_t, simple",
             "ok truncate j_customer cascade",
@@ -242,7 +242,9 @@ class UpgradeTest {
       }
     }
     assertEquals(List.of(), wrong);
-    assertEquals("1|-1.5|t|it's|t", client.rows("insert into filled default values returning id, n, b, t, at = now()"));
+    assertEquals(
+        "1|-1.5|t|it's|t",
+        client.rows("insert into filled default values returning id, n, b, t, at = now()"));
     assertEquals(4, Collections.max(formatsOfTables()));
     for (TableDefinition table : store.catalog().all(TableDefinition.class)) {
       assertTrue(table.expressions().noneMatch(StoredSql::isCurrent), table.name());
