@@ -39,10 +39,16 @@ final class RoutineCodec {
     source.condition().ifPresentOrElse(out::text, out::nullValue);
     DefinitionCodec.writeAll(out, source.arguments(), out::text);
     out.bool(trigger.isEnabled());
+    if (!source.isPlain()) {
+      DefinitionCodec.writeAll(out.bool(source.isForEachRow()), source.columns(), out::text);
+    }
   }
 
   static Definition.Trigger trigger(long number, TupleReader in) {
-    return new Definition.Trigger(number, in.text(), in.integer(), source(in), in.bool());
+    var plain = new Definition.Trigger(number, in.text(), in.integer(), source(in), in.bool());
+    return in.isAtEnd()
+        ? plain
+        : plain.with(plain.source().firing(in.bool(), DefinitionCodec.readAll(in, in::text)));
   }
 
   private static TriggerSource source(TupleReader in) {

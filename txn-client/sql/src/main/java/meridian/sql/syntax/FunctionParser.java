@@ -152,20 +152,26 @@ record FunctionParser(Tokens in) {
     in.refuse("INSTEAD OF", "views cannot be changed");
     boolean isBefore = in.expectAny("BEFORE", "AFTER").equals("BEFORE");
     var events = EnumSet.noneOf(TriggerSource.Event.class);
+    List<String> columns = List.of();
     do {
-      in.refuse("UPDATE OF", "compare OLD and NEW in WHEN");
-      in.refuse("TRUNCATE", "a trigger fires for each changed row");
-      if (!events.add(TriggerSource.Event.valueOf(in.expectAny("INSERT", "UPDATE", "DELETE")))) {
+      
+      in.refuse("TRUNCATE", "use DELETE");
+      var event = TriggerSource.Event.valueOf(in.expectAny("INSERT", "UPDATE", "DELETE"));
+      if (event == TriggerSource.Event.UPDATE && in.take("OF")) {
+        columns = in.list(in::name);
+      }
+      if (!events.add(event)) {
         throw new SqlError("42601", "duplicate trigger events specified").at(in.offset());
       }
     } while (in.take("OR"));
     in.expect("ON");
     List<String> table = in.qualifiedName();
     in.refuse("REFERENCING", "use FOR EACH ROW");
-    if (in.takeAny("FOR EACH ROW", "FOR ROW").isEmpty()) {
-      throw SqlError.unsupported("a trigger FOR EACH STATEMENT", "write FOR EACH ROW");
+    boolean isForEachRow = !in.takeAny("FOR EACH ROW", "FOR ROW").isEmpty();
+    if (!isForEachRow) {
+      in.takeAny("FOR EACH STATEMENT", "FOR STATEMENT");
     }
-    Optional<String> condition = in.after("WHEN", () -> in.enclosed(elements::expression));
+  Optional<String> condition = in.after("WHEN", () -> in.enclosed(elements::expression));
     in.expectAny("EXECUTE FUNCTION", "EXECUTE PROCEDURE");
     List<String> function = in.qualifiedName();
     List<String> arguments =
@@ -173,7 +179,7 @@ record FunctionParser(Tokens in) {
     return new SchemaStatement.CreateTrigger(
         table,
         replaces,
-        new TriggerSource(name, isBefore, List.copyOf(events), condition, arguments),
+        new TriggerSource(name, isBefore, List.copyOf(events), condition, arguments, isForEachRow, columns),
         function);
   }
 }

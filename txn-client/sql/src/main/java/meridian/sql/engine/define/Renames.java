@@ -278,7 +278,7 @@ record Renames(Draft draft) {
     draft
         .lookup()
         .triggers(table)
-        .forEach(trigger -> draft.put(trigger.with(trigger.source().mapCondition(follow))));
+        .forEach(trigger -> draft.put(trigger.with(trigger.source().mapCondition(follow).withColumnRenamed(column.name(), to))));
   }
 
   private void renameColumn(ViewDefinition view, String from, String to) {

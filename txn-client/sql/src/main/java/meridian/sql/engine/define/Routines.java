@@ -139,6 +139,12 @@ record Routines(Draft draft) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "function %s must return type trigger", function.name());
     }
+    var updated = new HashSet<String>();
+    for (String column : source.columns()) {
+      if (!updated.add(Lookup.column(table, column).name())) {
+        throw SqlState.DUPLICATE_COLUMN.error("column \"%s\" specified more than once", column);
+      }
+    }
     Optional<Definition.Trigger> old =
         draft.lookup().triggers(table).stream()
             .filter(one -> one.name().equals(source.name()))
@@ -169,6 +175,10 @@ record Routines(Draft draft) {
     Scalars.columns(condition.value()).stream()
         .forEach(
             id -> {
+              if (!trigger.isForEachRow()) {
+                throw SqlState.INVALID_OBJECT_DEFINITION.error(
+                    "statement trigger's WHEN condition cannot reference column values");
+              }
               boolean isOld = id < width;
               if (trigger.events().contains(isOld ? Event.INSERT : Event.DELETE)) {
                 throw SqlState.INVALID_OBJECT_DEFINITION.error(

@@ -44,8 +44,7 @@ final class StoredObjects implements Provider {
         .trigger(
             new TriggerSite(
                 source.name(),
-                source.isBefore(),
-                true,
+                source.isBefore(), source.isForEachRow(),
                 table.schema(),
                 table.rowType(),
                 Oids.of(table.definition()),

@@ -234,9 +234,9 @@ public final class TableRules {
     return new Trigger(
         source.name(),
         source.isBefore(),
-        true,
+        source.isForEachRow(),
         source.events(),
-        List.of(),
+        source.columns().stream().map(description.rowType().fields().orElseThrow().stream().map(Field::name).toList()::indexOf).toList(),
         source
             .condition()
             .map(

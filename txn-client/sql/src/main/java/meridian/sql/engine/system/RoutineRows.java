@@ -1,5 +1,6 @@
 package meridian.sql.engine.system;
 
+import meridian.sql.catalog.ColumnDefinition;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.charset.StandardCharsets;
@@ -90,6 +91,7 @@ record RoutineRows(DefinitionRows definitions) {
     Definition function = catalog.stored().get(trigger.function());
     int events =
         source.events().stream().mapToInt(event -> requireNonNull(EVENTS.get(event))).sum();
+    List<String> columns = table.visibleColumns().stream().map(ColumnDefinition::name).toList();
     String arguments =
         source.arguments().stream().map(one -> one + '\0').collect(Collectors.joining());
     Row row =
@@ -98,10 +100,10 @@ record RoutineRows(DefinitionRows definitions) {
             .set("tgrelid", Oids.of(table))
             .set("tgname", source.name())
             .set("tgfoid", Oids.of(function))
-            .set("tgtype", FOR_EACH_ROW | (source.isBefore() ? BEFORE : 0) | events)
+            .set("tgtype", (source.isForEachRow() ? FOR_EACH_ROW : 0) | (source.isBefore() ? BEFORE : 0) | events)
             .set("tgenabled", trigger.isEnabled() ? "O" : "D")
             .set("tgnargs", source.arguments().size())
-            .set("tgattr", List.of())
+            .set("tgattr", source.columns().stream().map(name -> columns.indexOf(name) + 1).toList())
             .set("tgargs", arguments.getBytes(StandardCharsets.UTF_8));
     source.condition().ifPresent(stored -> row.set("tgqual", definitions.expression(stored, row)));
     rows.only("pg_class", "oid", Oids.of(table)).set("relhastriggers", true);
