@@ -125,7 +125,7 @@ class LargeChangesTest {
     String move = "if old.id = 75 then new.id := 750; end if";
     return Stream.of(
         arguments(least.formatted("t"), "update t set n = n - least_n() + 2"),
- arguments(trigger("once", "after update on t for each statement", note), raise),
+        arguments(trigger("once", "after update on t for each statement", note), raise),
         arguments("create view v as select * from t", "update t set n = (select max(n) from v)"),
         arguments(trigger("move", "before update on t for each row", move), raise),
         arguments(

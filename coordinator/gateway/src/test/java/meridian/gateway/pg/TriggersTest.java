@@ -242,8 +242,6 @@ class TriggersTest {
             List.of(f + "(a int = 1) returns int return a", "DEFAULT"),
             List.of(f + plain + "set search_path = a as 'begin end'", "SET"),
             List.of(f + "() returns int return 1", "RETURN"),
-            
-            
             List.of(trigger("after truncate", "note"), "TRUNCATE"),
             List.of(trigger("instead of insert", "note"), "INSTEAD OF"),
             List.of("create constraint trigger t after insert on item", "CONSTRAINT TRIGGER"),

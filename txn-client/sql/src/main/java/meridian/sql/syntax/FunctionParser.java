@@ -154,7 +154,7 @@ record FunctionParser(Tokens in) {
     var events = EnumSet.noneOf(TriggerSource.Event.class);
     List<String> columns = List.of();
     do {
-      
+
       in.refuse("TRUNCATE", "use DELETE");
       var event = TriggerSource.Event.valueOf(in.expectAny("INSERT", "UPDATE", "DELETE"));
       if (event == TriggerSource.Event.UPDATE && in.take("OF")) {
@@ -171,7 +171,7 @@ record FunctionParser(Tokens in) {
     if (!isForEachRow) {
       in.takeAny("FOR EACH STATEMENT", "FOR STATEMENT");
     }
-  Optional<String> condition = in.after("WHEN", () -> in.enclosed(elements::expression));
+    Optional<String> condition = in.after("WHEN", () -> in.enclosed(elements::expression));
     in.expectAny("EXECUTE FUNCTION", "EXECUTE PROCEDURE");
     List<String> function = in.qualifiedName();
     List<String> arguments =
@@ -179,7 +179,8 @@ record FunctionParser(Tokens in) {
     return new SchemaStatement.CreateTrigger(
         table,
         replaces,
-        new TriggerSource(name, isBefore, List.copyOf(events), condition, arguments, isForEachRow, columns),
+        new TriggerSource(
+            name, isBefore, List.copyOf(events), condition, arguments, isForEachRow, columns),
         function);
   }
 }

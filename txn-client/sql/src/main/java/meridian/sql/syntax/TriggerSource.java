@@ -26,7 +26,11 @@ public record TriggerSource(
 
   /// Creates a row trigger without UPDATE OF.
   public TriggerSource(
-      String name, boolean isBefore, List<Event> events, Optional<String> condition, List<String> arguments) {
+      String name,
+      boolean isBefore,
+      List<Event> events,
+      Optional<String> condition,
+      List<String> arguments) {
     this(name, isBefore, events, condition, arguments, true, List.of());
   }
 
@@ -48,7 +52,8 @@ public record TriggerSource(
   }
 
   public TriggerSource mapCondition(UnaryOperator<String> change) {
-    return new TriggerSource(name, isBefore, events, condition.map(change), arguments, isForEachRow, columns);
+    return new TriggerSource(
+        name, isBefore, events, condition.map(change), arguments, isForEachRow, columns);
   }
 
   public String timing() {
@@ -64,7 +69,9 @@ public record TriggerSource(
             events.stream().map(Event::name).collect(Collectors.joining(" OR ")),
             columns.isEmpty()
                 ? ""
-                : columns.stream().map(Identifiers::quotedIfNeeded).collect(Collectors.joining(", ", " OF ", "")),
+                : columns.stream()
+                    .map(Identifiers::quotedIfNeeded)
+                    .collect(Collectors.joining(", ", " OF ", "")),
             table,
             isForEachRow ? "ROW" : "STATEMENT",
             condition.map(text -> "WHEN (" + text + ") ").orElse(""),

@@ -217,7 +217,12 @@ record Dependencies(BoundCatalog catalog) {
     }
     triggers(table)
         .filter(
-            one -> one.source().columns().contains(name) || one.source().condition().filter(sql -> StoredTexts.reads(sql, name)).isPresent())
+            one ->
+                one.source().columns().contains(name)
+                    || one.source()
+                        .condition()
+                        .filter(sql -> StoredTexts.reads(sql, name))
+                        .isPresent())
         .forEach(one -> found.add(whole(one)));
     views(table)
         .filter(view -> ColumnUse.reads(catalog, view, catalog.description(table), part.place()))

@@ -156,6 +156,8 @@ record Drops(Draft draft) {
     Definition owner = catalog.stored().get(part.owner());
     String whole = Lookup.kindOf(owner).label() + " " + catalog.names().of(owner).stored();
     return switch (part) {
+      case Part.Whole _ when owner instanceof Definition.Trigger trigger ->
+          whole + " on table " + trigger.table();
       case Part.Whole _ -> whole;
       case Part.Column(_, int place) ->
           "column " + ((TableDefinition) owner).columnAt(place).name() + " of " + whole;

@@ -278,7 +278,14 @@ record Renames(Draft draft) {
     draft
         .lookup()
         .triggers(table)
-        .forEach(trigger -> draft.put(trigger.with(trigger.source().mapCondition(follow).withColumnRenamed(column.name(), to))));
+        .forEach(
+            trigger ->
+                draft.put(
+                    trigger.with(
+                        trigger
+                            .source()
+                            .mapCondition(follow)
+                            .withColumnRenamed(column.name(), to))));
   }
 
   private void renameColumn(ViewDefinition view, String from, String to) {

@@ -44,7 +44,8 @@ final class StoredObjects implements Provider {
         .trigger(
             new TriggerSite(
                 source.name(),
-                source.isBefore(), source.isForEachRow(),
+                source.isBefore(),
+                source.isForEachRow(),
                 table.schema(),
                 table.rowType(),
                 Oids.of(table.definition()),

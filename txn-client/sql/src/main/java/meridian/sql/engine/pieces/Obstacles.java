@@ -184,7 +184,8 @@ public final class Obstacles {
       var after = new Reach(catalog);
       for (Definition.Trigger trigger : firedTriggers(one)) {
         if (!trigger.source().isForEachRow()) {
-          return Optional.of("the statement trigger %s would fire for each piece".formatted(trigger.name()));
+          return Optional.of(
+              "the statement trigger %s would fire for each piece".formatted(trigger.name()));
         }
         trigger.source().condition().ifPresent(expressions::addStored);
         (trigger.source().isBefore() ? before : after).add(catalog.get(trigger.function()));

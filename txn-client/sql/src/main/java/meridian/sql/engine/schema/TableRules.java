@@ -236,7 +236,11 @@ public final class TableRules {
         source.isBefore(),
         source.isForEachRow(),
         source.events(),
-        source.columns().stream().map(description.rowType().fields().orElseThrow().stream().map(Field::name).toList()::indexOf).toList(),
+        source.columns().stream()
+            .map(
+                description.rowType().fields().orElseThrow().stream().map(Field::name).toList()
+                    ::indexOf)
+            .toList(),
         source
             .condition()
             .map(

@@ -1,6 +1,5 @@
 package meridian.sql.engine.system;
 
-import meridian.sql.catalog.ColumnDefinition;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.charset.StandardCharsets;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.functions.Body;
@@ -100,10 +100,15 @@ record RoutineRows(DefinitionRows definitions) {
             .set("tgrelid", Oids.of(table))
             .set("tgname", source.name())
             .set("tgfoid", Oids.of(function))
-            .set("tgtype", (source.isForEachRow() ? FOR_EACH_ROW : 0) | (source.isBefore() ? BEFORE : 0) | events)
+            .set(
+                "tgtype",
+                (source.isForEachRow() ? FOR_EACH_ROW : 0)
+                    | (source.isBefore() ? BEFORE : 0)
+                    | events)
             .set("tgenabled", trigger.isEnabled() ? "O" : "D")
             .set("tgnargs", source.arguments().size())
-            .set("tgattr", source.columns().stream().map(name -> columns.indexOf(name) + 1).toList())
+            .set(
+                "tgattr", source.columns().stream().map(name -> columns.indexOf(name) + 1).toList())
             .set("tgargs", arguments.getBytes(StandardCharsets.UTF_8));
     source.condition().ifPresent(stored -> row.set("tgqual", definitions.expression(stored, row)));
     rows.only("pg_class", "oid", Oids.of(table)).set("relhastriggers", true);
