@@ -44,9 +44,8 @@
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.1</jline.version>
-    <!-- SQL is built on its inner classes: take a new version only when all tests of txn-client/sql pass. -->
-    <h2.version>2.5.252</h2.version>
     <checker-qual.version>4.5.0</checker-qual.version>
+    <!-- meridian.jdbc uses its inner classes: take a new version only when that package's tests pass. -->
     <pgjdbc.version>42.7.15</pgjdbc.version>
     <jackson.version>3.3.1</jackson.version>
     <!-- Vert.x parses JSON with the core of Jackson 2. Our code uses Jackson 3. -->
@@ -319,11 +318,6 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.h2database</groupId>
-        <artifactId>h2</artifactId>
-        <version>${h2.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>

@@ -177,14 +177,6 @@
                     <pattern>picocli</pattern>
                     <shadedPattern>meridian.shaded.picocli</shadedPattern>
                   </relocation>
-                  <relocation>
-                    <pattern>org.h2</pattern>
-                    <shadedPattern>meridian.shaded.org.h2</shadedPattern>
-                    <excludes>
-                      <!-- Names of entries in H2's data.zip, which is moved but not rewritten. -->
-                      <exclude>org/h2/res/**</exclude>
-                    </excludes>
-                  </relocation>
                   <!-- Resources and system properties that the application's own copies also read. -->
                   <relocation>
                     <pattern>META-INF/vertx/</pattern>
@@ -193,10 +185,6 @@
                   <relocation>
                     <pattern>vertx.logger-delegate</pattern>
                     <shadedPattern>meridian.shaded.vertx.logger-delegate</shadedPattern>
-                  </relocation>
-                  <relocation>
-                    <pattern>h2.</pattern>
-                    <shadedPattern>meridian.shaded.h2.</shadedPattern>
                   </relocation>
                 </relocations>
                 <filters>
@@ -214,12 +202,6 @@
                       <!-- The application must not discover the bundled libraries. -->
                       <exclude>META-INF/services/java.security.Provider</exclude>
                       <exclude>META-INF/services/reactor.*</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>com.h2database:h2</artifact>
-                    <excludes>
-                      <exclude>META-INF/services/java.sql.Driver</exclude>
                     </excludes>
                   </filter>
                   <filter>

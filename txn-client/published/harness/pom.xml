@@ -116,7 +116,6 @@
               <exclude>dev.meridian*:meridian-client</exclude>
               <exclude>dev.meridian*:meridian-sql</exclude>
               <exclude>com.fasterxml.jackson.core:jackson-core</exclude>
-              <exclude>com.h2database:h2</exclude>
               <exclude>io.netty:*</exclude>
               <exclude>io.vertx:vertx-core*</exclude>
               <exclude>io.vertx:vertx-grpc-client</exclude>

@@ -53,7 +53,6 @@
               <artifactSet>
                 <includes>
                   <include>dev.meridian.internal:meridian-sql</include>
-                  <include>com.h2database:h2</include>
                   <include>org.postgresql:postgresql</include>
                   <include>tools.jackson.core:jackson-core</include>
                 </includes>

@@ -71,7 +71,10 @@ class ReleaseArchiveIT {
       }
     }
     for (String text :
-        List.of("Mozilla Public License", "OpenLDAP Public License", "NOTICE in jackson-core")) {
+        List.of(
+            "PostgreSQL Global Development Group",
+            "OpenLDAP Public License",
+            "NOTICE in jackson-core")) {
       assertTrue(licences.contains(text), text);
     }
   }

@@ -21,6 +21,7 @@ import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.model.ErrorReason;
+import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.RegionId;
@@ -93,7 +94,12 @@ final class Environment {
   Duration clientTimeout = Duration.ZERO;
 
   Environment(Database connection, Session.Options options) {
-    this.kv = connection.withReservedKeys().counting(roundTrips.counter());
+    // At a weaker level, a commit would validate neither stamps nor unique and foreign keys.
+    Database serializable =
+        connection.options().isolation() == Isolation.SERIALIZABLE
+            ? connection
+            : connection.at(Isolation.STRICT_SERIALIZABLE);
+    this.kv = serializable.withReservedKeys().counting(roundTrips.counter());
     this.extended = kv;
     this.options = options;
     this.databaseName = options.databaseName();
