@@ -28,6 +28,7 @@ import meridian.sql.coordination.Notification;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.Steps;
 import meridian.sql.engine.dump.Dump;
+import meridian.sql.engine.dump.SchemaPrinter;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.session.CopyOut;
 import meridian.sql.engine.session.Format;
@@ -354,6 +355,14 @@ final class SqlShell implements AutoCloseable {
               () -> Dump.all(sql.store(), sql.database(), out));
           return true;
         });
+    var printer = new SchemaPrinter(catalog());
+    table.map(printer::create).orElseGet(printer::createAll).stream()
+        .filter(line -> line.startsWith("-- "))
+        .forEach(
+            line ->
+                message(
+                    "warning: the dump has only a comment for this: "
+                        + SqlErrorReport.shown(line.substring(3))));
   }
 
   /// Runs CHECK TABLE and prints its result.

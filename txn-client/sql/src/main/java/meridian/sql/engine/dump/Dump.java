@@ -9,6 +9,7 @@ import java.util.function.Function;
 import meridian.client.Database;
 import meridian.client.Snapshot;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -112,7 +113,17 @@ public final class Dump {
     definitions.forEach(this::advance);
     tables.forEach(table -> table.createIndexes().forEach(this::statement));
     tables.forEach(this::refresh);
-    tables.forEach(table -> table.addConstraints(table::followsRows).forEach(this::statement));
+    // A foreign key may need a key of a later table.
+    for (boolean areForeign : List.of(false, true)) {
+      for (TablePrinter table : tables) {
+        table
+            .addConstraints(
+                one ->
+                    table.followsRows(one)
+                        && one instanceof ConstraintDefinition.ForeignKey == areForeign)
+            .forEach(this::statement);
+      }
+    }
     tables.forEach(table -> table.createTriggers().forEach(this::statement));
     var comments = new CommentPrinter(catalog);
     comments.of(definitions).forEach(this::statement);

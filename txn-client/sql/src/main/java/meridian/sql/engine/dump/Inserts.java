@@ -34,7 +34,7 @@ final class Inserts {
     List<ColumnDefinition> columns = definition.visibleColumns();
     this.positions =
         IntStream.range(0, columns.size())
-            .filter(i -> !(columns.get(i).filling() instanceof Filling.Generated))
+            .filter(i -> !new TablePrinter(catalog, definition).isComputed(columns.get(i)))
             .boxed()
             .toList();
     String names =

@@ -61,7 +61,10 @@ public record SchemaPrinter(BoundCatalog catalog) {
               StoredSql.isCurrent(view.query()) ? view.comment() : "");
       case Definition.Routine function -> function(function);
       case Definition.Sequence sequence ->
-          List.of("CREATE SEQUENCE " + name(sequence) + " " + sequence.options());
+          List.of(
+              "CREATE SEQUENCE %s AS %s %s"
+                  .formatted(
+                      name(sequence), ObjectTexts.typeOf(sequence).sqlName(), sequence.options()));
       case Definition.Schema schema ->
           List.of("CREATE SCHEMA IF NOT EXISTS " + quoteIdent(schema.name()));
       case Definition.Extension extension ->

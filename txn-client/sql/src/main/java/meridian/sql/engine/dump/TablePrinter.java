@@ -15,6 +15,7 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.StoredSql;
@@ -24,6 +25,7 @@ import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.system.KeyTexts;
 import meridian.sql.engine.system.ObjectTexts;
 import meridian.sql.engine.types.ArrayType;
@@ -31,6 +33,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.upgrade.ColumnTrigger;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 
@@ -61,14 +64,17 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
   }
 
   /// Whether a restore must add a constraint after all rows: it may read other tables, start to
-  /// delete expired rows, or have a text of an earlier release that only its author can translate.
+  /// delete expired rows, or not hold for the present rows.
   boolean followsRows(ConstraintDefinition constraint) {
     return switch (constraint) {
-      case ConstraintDefinition.Unique _ -> false;
+      // CREATE TABLE would merge two keys on the same columns.
+      case ConstraintDefinition.Unique key ->
+          !key.isPrimary()
+              && table.constraints(ConstraintDefinition.Unique.class).stream()
+                  .anyMatch(other -> !other.equals(key) && other.places().equals(key.places()));
       case ConstraintDefinition.ForeignKey _ -> true;
       case ConstraintDefinition.Check check ->
           !check.isValid()
-              || !StoredSql.isCurrent(check.expression())
               || ExpiryPolicy.of(table)
                   .map(ExpiryPolicy::constraint)
                   .equals(Optional.of(check.name()))
@@ -86,8 +92,43 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
 
   private Stream<ConstraintDefinition> constraints() {
     return table.constraints().stream()
-        .filter(one -> !SchemaChangeGuards.isGuard(one.name()))
+        .filter(one -> !SchemaChangeGuards.isGuard(one.name()) && isTranslated(one))
         .filter(one -> !(one instanceof ConstraintDefinition.Unique key && key.isImplied()));
+  }
+
+  /// A policy of row expiry has no mark, since its text is the same in every format.
+  private boolean isTranslated(ConstraintDefinition constraint) {
+    return !(constraint instanceof ConstraintDefinition.Check check)
+        || StoredSql.isCurrent(check.expression())
+        || ExpiryPolicy.of(table)
+            .filter(policy -> policy.constraint().equals(check.name()))
+            .isPresent();
+  }
+
+  private static boolean isTranslated(IndexDefinition index) {
+    return index.computed().stream()
+        .flatMap(IndexExpressions::terms)
+        .allMatch(term -> StoredSql.isCurrent(term.sql()));
+  }
+
+  /// Whether a restore computes a column's values. An earlier release may have stored an expression
+  /// that has no translation or is not immutable, and then the stored values are dumped instead.
+  boolean isComputed(ColumnDefinition column) {
+    return generated(column)
+        .map(StatementParser::expression)
+        .map(
+            one ->
+                catalog
+                    .storedBinder()
+                    .expression(one, List.of(TableRules.row(catalog.description(table)))))
+        .filter(ColumnTrigger::isImmutable)
+        .isPresent();
+  }
+
+  private static Optional<String> generated(ColumnDefinition column) {
+    return column.filling() instanceof Filling.Generated(String sql) && StoredSql.isCurrent(sql)
+        ? Optional.of(sql)
+        : Optional.empty();
   }
 
   private String constraint(ConstraintDefinition constraint) {
@@ -117,6 +158,8 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
     String filling =
         switch (column.filling()) {
           case Filling.Nothing _ -> "";
+          case Filling.Default(String sql) when !StoredSql.isCurrent(sql) -> "";
+          case Filling.Generated _ when !isComputed(column) -> "";
           case Filling.Default(String sql) -> " DEFAULT " + initial(catalog, sql);
           case Filling.Generated(String sql) ->
               " GENERATED ALWAYS AS (" + catalog.printer().expression(sql) + ") STORED";
@@ -211,7 +254,7 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
   /// Returns the statements for the indexes that belong to no constraint.
   List<String> createIndexes() {
     return table.indexes().stream()
-        .filter(index -> !index.isOfConstraint() && !isUnfinished(index))
+        .filter(index -> !index.isOfConstraint() && !isUnfinished(index) && isTranslated(index))
         .map(this::index)
         .toList();
   }
@@ -256,15 +299,21 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
     for (ColumnDefinition column : table.visibleColumns()) {
       column
           .onUpdate()
+          .filter(StoredSql::isCurrent)
           .map(catalog.printer()::expression)
           .map(value -> ColumnTrigger.of(catalog.names(), table, column, value))
           .ifPresent(trigger -> statements.addAll(trigger.onUpdate()));
+      generated(column)
+          .filter(_ -> !isComputed(column))
+          .map(catalog.printer()::expression)
+          .map(value -> ColumnTrigger.of(catalog.names(), table, column, value))
+          .ifPresent(trigger -> statements.addAll(trigger.generated()));
     }
     return statements;
   }
 
-  /// Lists the parts of unfinished schema changes. They are comments, since the rows may violate
-  /// them.
+  /// Lists as comments what is untranslated, and the parts of unfinished schema changes, which the
+  /// rows may violate.
   List<String> remarks() {
     Stream<String> indexes =
         table.indexes().stream().filter(TablePrinter::isUnfinished).map(this::index);
@@ -276,10 +325,35 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
         table.columns().stream()
             .filter(column -> SchemaChangeGuards.isGuard(column.name()))
             .map(column -> "COLUMN " + column(column));
-    return Stream.of(indexes, guards, columns)
-        .flatMap(texts -> texts)
-        .map(text -> "unfinished: " + text)
+    return Stream.concat(
+            Stream.of(indexes, guards, columns).flatMap(texts -> texts).map("unfinished: "::concat),
+            untranslated().map(text -> "not translated, in " + name() + ": " + text))
         .map(SchemaPrinter::remark)
         .toList();
+  }
+
+  /// Returns the parts whose texts are still in the dialect of an earlier release.
+  private Stream<String> untranslated() {
+    var parts = new ArrayList<String>();
+    for (ColumnDefinition column : table.visibleColumns()) {
+      Stream<String> filling =
+          switch (column.filling()) {
+            case Filling.Default(String sql) -> Stream.of(sql);
+            case Filling.Generated(String sql) -> Stream.of(sql);
+            case Filling.Identity _, Filling.Nothing _ -> Stream.empty();
+          };
+      Stream.concat(filling, column.onUpdate().stream())
+          .filter(sql -> !StoredSql.isCurrent(sql))
+          .forEach(sql -> parts.add("the value of column " + column.name() + ": " + sql));
+    }
+    table.constraints(ConstraintDefinition.Check.class).stream()
+        .filter(check -> !isTranslated(check))
+        .forEach(check -> parts.add("constraint " + Names.of(check) + ": " + check.expression()));
+    table.indexes().stream()
+        .filter(index -> !isTranslated(index))
+        .forEach(
+            index ->
+                parts.add("index " + index.name() + " " + index.computed().orElseThrow().source()));
+    return parts.stream();
   }
 }

@@ -30,6 +30,7 @@ final class FormerFunctions {
       List.of(
           function("lower", TEXT, call -> call.get(0, TEXT).toLowerCase(Locale.ROOT), TEXT),
           function("upper", TEXT, call -> call.get(0, TEXT).toUpperCase(Locale.ROOT), TEXT),
+          function("unistr", TEXT, call -> FormerStrings.unescaped(call.get(0, TEXT)), TEXT),
           function("left", TEXT, call -> call.get(0, TEXT).substring(0, units(call)), TEXT, INT4),
           function("right", TEXT, FormerFunctions::right, TEXT, INT4),
           function("text", TEXT, call -> call.get(0, FLOAT4).toString(), FLOAT4),

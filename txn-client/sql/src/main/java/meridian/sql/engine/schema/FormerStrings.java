@@ -7,8 +7,6 @@ import meridian.sql.syntax.Token;
 /// Spells the texts that earlier releases could store, but no literal of PostgreSQL can hold: those
 /// with a NUL character or half of a surrogate pair. Dumps use this to restore them unchanged.
 public final class FormerStrings {
-  static final String FUNCTION = "former_unistr";
-
   private static final Pattern ESCAPE = Pattern.compile("\\\\(\\p{XDigit}{4})");
 
   private FormerStrings() {}
@@ -27,7 +25,7 @@ public final class FormerStrings {
                     c == '\\' || Character.isISOControl(c) || isSurrogate(c)
                         ? "\\%04x".formatted(c)
                         : Character.toString(c)));
-    return FUNCTION + "(" + Token.literal(escaped.toString()) + ")";
+    return "former_unistr(" + Token.literal(escaped.toString()) + ")";
   }
 
   static String unescaped(String text) {

@@ -15,6 +15,7 @@ import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.FunctionSource;
@@ -60,6 +61,15 @@ public record ObjectTexts(BoundCatalog catalog) {
           "(" + text + ")";
       default -> text;
     };
+  }
+
+  /// A sequence's type is not stored, but its bounds show it.
+  public static Type<?> typeOf(Definition.Sequence sequence) {
+    long bound = sequence.last() < 0 ? ~sequence.last() : sequence.last();
+    boolean isWidest = Math.max(sequence.most(), ~sequence.least()) == bound;
+    return isWidest && bound == Short.MAX_VALUE
+        ? IntegerType.INT2
+        : isWidest && bound == Integer.MAX_VALUE ? IntegerType.INT4 : IntegerType.INT8;
   }
 
   /// Returns the default of a serial column.

@@ -1,8 +1,5 @@
 package meridian.sql.engine.system;
 
-import static meridian.sql.engine.types.IntegerType.INT2;
-import static meridian.sql.engine.types.IntegerType.INT4;
-import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
 import java.util.ArrayList;
@@ -88,14 +85,8 @@ final class RelationRows {
         : row.set("reltype", Oids.ofType(definition));
   }
 
-  /// A sequence's type is not stored, but its bounds show it.
   private void sequence(Definition.Sequence sequence) {
-    long bound = sequence.last() < 0 ? ~sequence.last() : sequence.last();
-    boolean isWidest = Math.max(sequence.most(), ~sequence.least()) == bound;
-    Type<?> type =
-        isWidest && bound == Short.MAX_VALUE
-            ? INT2
-            : isWidest && bound == Integer.MAX_VALUE ? INT4 : INT8;
+    Type<?> type = ObjectTexts.typeOf(sequence);
     Row relation = relation(sequence, "S");
     for (Field column : SequenceTable.COLUMNS) {
       rows.attribute(relation, column).set("attnotnull", true);

@@ -7,7 +7,10 @@ import java.util.stream.Collectors;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.tree.Scalar;
 import meridian.sql.syntax.Token;
 
 /// Writes the triggers that set a column in a way for which only earlier releases had a syntax.
@@ -41,8 +44,16 @@ public record ColumnTrigger(
                 value));
   }
 
+  public static boolean isImmutable(Scalar value) {
+    return !value.contains(
+        part ->
+            part instanceof Scalar.Call call
+                && call.function().volatility() != Overload.Volatility.IMMUTABLE
+                && !call.is(Forms.CHECK));
+  }
+
   /// Replaces a generated value that is not immutable.
-  List<String> generated() {
+  public List<String> generated() {
     String fields =
         columns.stream().map(one -> "NEW." + quoteIdent(one)).collect(Collectors.joining(", "));
     return statements(

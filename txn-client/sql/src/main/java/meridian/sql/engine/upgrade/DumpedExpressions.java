@@ -10,14 +10,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
-import meridian.sql.engine.functions.Forms;
-import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.Normalizer;
-import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.syntax.Expr;
@@ -88,14 +85,8 @@ record DumpedExpressions(BoundCatalog catalog) {
 
   /// Whether a translated expression may be that of a generated column.
   boolean isImmutable(String text, RecordType row) {
-    return !normalizer()
-        .expression(text, List.of(row), Optional.empty())
-        .value()
-        .contains(
-            part ->
-                part instanceof Scalar.Call call
-                    && call.function().volatility() != Overload.Volatility.IMMUTABLE
-                    && !call.is(Forms.CHECK));
+    return ColumnTrigger.isImmutable(
+        normalizer().expression(text, List.of(row), Optional.empty()).value());
   }
 
   String query(String sql) {
