@@ -67,6 +67,11 @@ public final class SqlKeyLayout {
     return Key.wrap(in(database, 0).nullValue().toBytes());
   }
 
+  /// Returns the prefix of the keys of a database's [CatalogIndex].
+  static Key catalogIndex(DatabaseId database) {
+    return Key.wrap(in(database, 0).beyond().toBytes());
+  }
+
   /// Returns the key of the catalog version for which the [CatalogIndex] is complete. The index
   /// lies beyond [#definitions], so that a scan of those skips it, but within the prefix that
   /// grants on them cover.

@@ -57,7 +57,11 @@ public record SqlKeyNames(Catalog catalog) {
     try {
       long number = in.integer();
       Optional<String> name;
-      if (number == 0) {
+      if (key.startsWith(SqlKeyLayout.databases())) {
+        name = Optional.of("list of SQL databases");
+      } else if (key.startsWith(SqlKeyLayout.catalogIndex(DatabaseId.DEFAULT))) {
+        name = Optional.of("index of the SQL schema");
+      } else if (number == 0) {
         name =
             in.skipIfNull()
                 ? Optional.of("SQL schema version")

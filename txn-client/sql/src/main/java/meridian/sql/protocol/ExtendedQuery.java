@@ -87,8 +87,8 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
             && !statement.awaitsData()
             && client.channel.peekType() == 'S';
     begin(isFirst ? Phase.EXECUTE : Phase.FETCH, statement);
+    client.portal = Optional.of(portal);
     if (isFirst) {
-      client.portal = Optional.of(portal);
       session.joinImplicit(statement, isLast);
       session.start(portal);
     }

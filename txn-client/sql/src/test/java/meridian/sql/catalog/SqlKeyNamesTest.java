@@ -40,6 +40,8 @@ class SqlKeyNamesTest {
           names.rewrite("0x73716c150115011601 <= key < 0x73716c1563"));
       assertEquals("row locks of orders", names.rewrite(SqlKeyLayout.lockMarks(1).toString()));
       assertEquals("row locks of orders", names.rewrite("0x73716c15011500fedcba9876543210"));
+      assertEquals("list of SQL databases", names.rewrite("0x73716c14ff140200"));
+      assertEquals("index of the SQL schema", names.rewrite("0x73716c14ff00"));
       for (int length = 7; length < keys.getLast().size(); length++) {
         assertTrue(
             names
