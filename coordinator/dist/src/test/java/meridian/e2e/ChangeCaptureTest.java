@@ -619,7 +619,7 @@ class ChangeCaptureTest {
     Path file = folder.resolve("converted.jsonl");
     sql(
         "CREATE TABLE wide (id INT PRIMARY KEY, v NUMERIC(5, 2), n NUMERIC, padding VARCHAR)",
-        "INSERT INTO wide SELECT x, 1.55, 1000, REPEAT('x', 600000) FROM SYSTEM_RANGE(1, 5)");
+        "INSERT INTO wide SELECT x, 1.55, 1000, REPEAT('x', 600000) FROM generate_series(1, 5) x");
     run(0, new AdminCommand(), "feed", "create", "wide", "--prefix=sql", "--at", at);
     sql("ALTER TABLE wide ALTER COLUMN v TYPE INT", "DROP TABLE wide");
     run(0, new ChangesCommand(), "-c", at, "--table=wide", "--feed=wide", "--to", file);
@@ -650,7 +650,7 @@ class ChangeCaptureTest {
         "TRUNCATE TABLE t",
         "INSERT INTO t VALUES (3, 2)",
         "CREATE TABLE u (d DATE, z TIMESTAMP WITH TIME ZONE, b BYTEA, a INT[])",
-        "INSERT INTO u VALUES ('2026-01-02', '2026-01-02 03:00:00+01', X'ff', '{1,NULL}')",
+        "INSERT INTO u VALUES ('2026-01-02', '2026-01-02 03:00:00+01', '\\xff', '{1,NULL}')",
         "DROP TABLE t",
         "ALTER TABLE u RENAME TO t");
     String token = JSON.readTree(Files.readString(file)).at("/source/token").asString();

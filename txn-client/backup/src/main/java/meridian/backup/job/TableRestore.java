@@ -122,7 +122,7 @@ public final class TableRestore {
         Definition.Sequence saved = table.sequences().get(i);
         long taken = counters.get(i).asNumber().orElseThrow();
         if (taken > 0
-            && !table.isIdentity(saved)
+            && !table.isPrivate(saved)
             && current.named(saved.name()).orElse(null) instanceof Definition.Sequence live) {
           reconcile(live, saved, taken, isCopy);
         }

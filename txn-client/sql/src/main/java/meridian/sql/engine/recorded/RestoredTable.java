@@ -1,5 +1,6 @@
 package meridian.sql.engine.recorded;
 
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +73,7 @@ public final class RestoredTable {
     this.sequences =
         source.all(Definition.Sequence.class).stream()
             .filter(
-                one -> isIdentity(one) || isOwned(one) || isInDefault(one) || inTexts.contains(one))
+                one -> isPrivate(one) || isOwned(one) || isInDefault(one) || inTexts.contains(one))
             .toList();
   }
 
@@ -81,8 +82,12 @@ public final class RestoredTable {
         .anyMatch(column -> column.declared().ownedSequences().contains(sequence.number()));
   }
 
-  public boolean isIdentity(Definition.Sequence sequence) {
-    return table.identitySequences().contains(sequence.number());
+  /// Whether a sequence is that of an identity or serial column, and so is not shared with the
+  /// original table.
+  public boolean isPrivate(Definition.Sequence sequence) {
+    return table.identitySequences().contains(sequence.number())
+        || (isOwned(sequence)
+            && table.expressions().anyMatch(sql -> StoredTexts.objects(sql).contains(sequence.number())));
   }
 
   /// Searches the defaults of formats 1 to 4, which name a sequence without its number.
@@ -109,7 +114,7 @@ public final class RestoredTable {
     return table.indexNumbers();
   }
 
-  /// Returns the next version of a catalog, with the table. An identity column gets its own
+  /// Returns the next version of a catalog, with the table. An identity or serial column gets its own
   /// sequence; any other is added only if the catalog lacks it.
   ///
   /// @param number the first of the unused numbers for the table and its [#sequences]
@@ -126,12 +131,12 @@ public final class RestoredTable {
     var numbers = new ArrayList<>(List.of(table.number()));
     var added = new TreeSet<Long>();
     for (Definition.Sequence one : sequences) {
-      if (isIdentity(one) || target.named(one.name()).isEmpty()) {
+      if (isPrivate(one) || target.named(one.name()).isEmpty()) {
         added.add(one.number());
-        String chosen = isIdentity(one) ? names.apply(moved.apply(one.name())) : one.name();
+        String chosen = isPrivate(one) ? names.apply(moved.apply(one.name())) : one.name();
         all.add(
             one.identified(number + numbers.size(), chosen)
-                .ofColumn(isIdentity(one) && one.isOfColumn()));
+                .ofColumn(isPrivate(one) && one.isOfColumn()));
       }
       numbers.add(one.number());
     }
@@ -153,15 +158,19 @@ public final class RestoredTable {
             TableDefinition.Contents.WRITTEN,
             placementIn(target)));
     Catalog next = withTriggers(prepared.withRelations(all, prepared.numberLast()));
-    return target.nextVersion(withNumbersOf(next, target, number));
+    var assigned = new HashMap<>(Map.of(table.number(), number));
+    added.forEach(old -> assigned.put(old, number + numbers.indexOf(old)));
+    return target.nextVersion(withNumbersOf(next, target, assigned));
   }
 
   /// Makes the texts of the added definitions name the objects of the catalog that they are now in.
-  private Catalog withNumbersOf(Catalog next, Catalog target, long number) {
+  ///
+  /// @param assigned the new numbers of the table and of the added sequences
+  private Catalog withNumbersOf(Catalog next, Catalog target, Map<Long, Long> assigned) {
     UnaryOperator<String> change =
         sql ->
             renumbered(
-                sql, old -> old == table.number() ? number : numberIn(next, source.get(old)));
+                sql, old -> Optional.ofNullable(assigned.get(old)).orElseGet(() -> numberIn(next, source.get(old))));
     Catalog result = next;
     for (Definition one : next.definitions().values()) {
       if (!target.definitions().containsKey(one.number())) {
@@ -337,7 +346,7 @@ public final class RestoredTable {
   private Catalog withDependencies(Catalog target) {
     Catalog next = target;
     var names = new ArrayList<>(List.of(name));
-    sequences.stream().filter(one -> !isIdentity(one)).forEach(one -> names.add(one.name()));
+    sequences.stream().filter(one -> !isPrivate(one)).forEach(one -> names.add(one.name()));
     for (Definition.UserType type : dependencies.all(Definition.UserType.class)) {
       names.add(type.name());
       if (next.userType(type.name()).isEmpty()) {
