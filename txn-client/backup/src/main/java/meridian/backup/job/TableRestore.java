@@ -29,6 +29,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Placement;
@@ -140,7 +141,7 @@ public final class TableRestore {
       }
       if (!keepsTriggers) {
         new SchemaPrinter(translated)
-            .create(original).stream()
+            .create(original.mapColumns(ColumnDefinition::withoutOnUpdate)).stream()
                 .filter(sql -> sql.startsWith("CREATE TRIGGER"))
                 .forEach(sql -> err.println("note: it has no triggers; the original had " + sql));
       }

@@ -1,9 +1,9 @@
 package meridian.sql.engine.recorded;
 
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -87,7 +87,9 @@ public final class RestoredTable {
   public boolean isPrivate(Definition.Sequence sequence) {
     return table.identitySequences().contains(sequence.number())
         || (isOwned(sequence)
-            && table.expressions().anyMatch(sql -> StoredTexts.objects(sql).contains(sequence.number())));
+            && table
+                .expressions()
+                .anyMatch(sql -> StoredTexts.objects(sql).contains(sequence.number())));
   }
 
   /// Searches the defaults of formats 1 to 4, which name a sequence without its number.
@@ -114,8 +116,8 @@ public final class RestoredTable {
     return table.indexNumbers();
   }
 
-  /// Returns the next version of a catalog, with the table. An identity or serial column gets its own
-  /// sequence; any other is added only if the catalog lacks it.
+  /// Returns the next version of a catalog, with the table. An identity or serial column gets its
+  /// own sequence; any other is added only if the catalog lacks it.
   ///
   /// @param number the first of the unused numbers for the table and its [#sequences]
   public Catalog addTo(Catalog target, long number) {
@@ -170,7 +172,10 @@ public final class RestoredTable {
     UnaryOperator<String> change =
         sql ->
             renumbered(
-                sql, old -> Optional.ofNullable(assigned.get(old)).orElseGet(() -> numberIn(next, source.get(old))));
+                sql,
+                old ->
+                    Optional.ofNullable(assigned.get(old))
+                        .orElseGet(() -> numberIn(next, source.get(old))));
     Catalog result = next;
     for (Definition one : next.definitions().values()) {
       if (!target.definitions().containsKey(one.number())) {
