@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
@@ -29,7 +28,7 @@ record NumberedParameters(String sql, NavigableMap<Integer, List<Integer>> posit
       return Optional.empty();
     }
     try {
-      List<Token> tokens = Lexer.tokens(sql, Profile.EXACT);
+      List<Token> tokens = Lexer.tokens(sql);
       // These statements declare parameters of their own.
       boolean isDefinition = tokens.getFirst().is("PREPARE") || tokens.getFirst().is("CREATE");
       return Optional.of(rewritten(sql, tokens))

@@ -3,7 +3,6 @@ package meridian.gateway.activity;
 import java.util.Locale;
 import java.util.function.Supplier;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
@@ -22,7 +21,7 @@ final class StatementNormalizer {
   static String normalize(String sql, int charsMax) {
     var normalizer = new StatementNormalizer();
     try {
-      normalizer.appendAll(Lexer.of(sql, Profile.EXACT)::next, charsMax);
+      normalizer.appendAll(Lexer.of(sql)::next, charsMax);
     } catch (SqlError malformed) {
       normalizer.append("?", true);
       normalizer.replaceEnd("? ?", "?");

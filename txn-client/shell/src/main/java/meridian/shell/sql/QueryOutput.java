@@ -19,7 +19,6 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 
@@ -98,7 +97,7 @@ record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople) {
 
   /// Returns the items of a query's select list as written, such as `count(*)` and `a + 1`.
   private static List<String> selected(String sql) {
-    var in = new Tokens(Lexer.tokens(sql, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(sql));
     if (!in.take("SELECT")) {
       return List.of();
     }

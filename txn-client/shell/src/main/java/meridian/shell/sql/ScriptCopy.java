@@ -12,7 +12,6 @@ import meridian.sql.copy.ClientEncoding;
 import meridian.sql.copy.CopyOptions;
 import meridian.sql.copy.CopyReader;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
@@ -71,7 +70,7 @@ final class ScriptCopy {
   }
 
   private void load(String sql, ClientEncoding ofScript, String where) {
-    var in = new Tokens(Lexer.tokens(sql, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(sql));
     in.expect("COPY");
     int first = in.index();
     while (!in.is("FROM")) {

@@ -12,7 +12,6 @@ import meridian.shell.ShellError;
 import meridian.shell.sql.FormerDumpReader.Located;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
@@ -267,8 +266,8 @@ final class SqlScriptRunner {
 
   /// Returns a source of readers, each at the first token of a statement.
   private static Supplier<Tokens> tokens(String sql) {
-    List<Token> all = Lexer.tokens(sql, Profile.EXACT);
-    return () -> new Tokens(all, Profile.EXACT);
+    List<Token> all = Lexer.tokens(sql);
+    return () -> new Tokens(all);
   }
 
   private void load(DumpedInsert insert, String where) {

@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
@@ -28,8 +27,7 @@ record SqliteText(Tokens in) {
   private static final Set<String> EQUALITIES = Token.words("= <>");
 
   static SqliteText of(String sql) {
-    return new SqliteText(
-        new Tokens(Lexer.verbatim(sql).withBracketedNames(true).remaining(), Profile.EXACT));
+    return new SqliteText(new Tokens(Lexer.verbatim(sql).withBracketedNames(true).remaining()));
   }
 
   /// Returns a name or a string without its quotes.

@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 
 /// Answers questions about the functions and triggers of a catalog.
@@ -130,7 +129,7 @@ public record RoutineCatalog(Catalog catalog) {
   /// Whether a text of formats 1 to 4 calls a function.
   public static boolean calls(String storedSql, Definition.Routine function) {
     return storedSql.contains(CALL)
-        && Lexer.tokens(storedSql, Profile.JDBC).stream()
+        && Lexer.ofFormer(storedSql).remaining().stream()
             .anyMatch(token -> token.value().equals(function.signature()));
   }
 

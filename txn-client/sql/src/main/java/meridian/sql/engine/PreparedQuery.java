@@ -31,7 +31,6 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
@@ -93,14 +92,14 @@ public final class PreparedQuery {
   /// @param parameterTypes the types that the client declares; `unknown` leaves one open
   public static PreparedQuery of(
       String sql, List<Type<?>> parameterTypes, Catalog catalog, Context context) {
-    StatementParser.Parsed parsed = guarded(() -> StatementParser.parse(sql, Profile.EXACT));
+    StatementParser.Parsed parsed = guarded(() -> StatementParser.parse(sql));
     if (parsed.asOf().isPresent()) {
       throw SqlError.unsupported("AS OF SYSTEM TIME here", "use it in a statement of its own");
     }
     return of(parsed.statement(), parameterTypes, Variables.NONE, catalog, context);
   }
 
-  /// Prepares a statement that has been parsed under [Profile#EXACT].
+  /// Prepares a statement that has been parsed.
   public static PreparedQuery of(
       Statement statement,
       List<Type<?>> parameterTypes,

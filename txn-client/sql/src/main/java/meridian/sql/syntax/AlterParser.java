@@ -7,7 +7,7 @@ import java.util.Set;
 import meridian.sql.syntax.SchemaStatement.Kind;
 import meridian.sql.syntax.SchemaStatement.Target;
 
-/// Parses ALTER under [Profile#EXACT], from after that word.
+/// Parses ALTER, from after that word.
 record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
   private static final Set<Kind> WITH_COLUMNS =
       EnumSet.of(Kind.TABLE, Kind.VIEW, Kind.MATERIALIZED_VIEW);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Parses INSERT, UPDATE, DELETE and MERGE under [Profile#EXACT], after their verbs.
+/// Parses INSERT, UPDATE, DELETE and MERGE, after their verbs.
 record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
   Statement.Change change(List<Query.Named> with, String verb) {
     if (verb.equals("DELETE")) {
@@ -31,12 +31,8 @@ record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
         switch (verb) {
           case "UPDATE" ->
               new Statement.Update(
-                  clauses.assignments(),
-                  queries.tablesAfter("FROM"),
-                  clauses.where(),
-                  Optional.empty());
-          case "DELETE" ->
-              new Statement.Delete(queries.tablesAfter("USING"), clauses.where(), Optional.empty());
+                  clauses.assignments(), queries.tablesAfter("FROM"), clauses.where());
+          case "DELETE" -> new Statement.Delete(queries.tablesAfter("USING"), clauses.where());
           default -> insert(false);
         };
     return new Statement.Change(
@@ -87,11 +83,8 @@ record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
             : in.expectAny("INSERT", "DO NOTHING");
     return switch (verb) {
       case "UPDATE" ->
-          Optional.of(
-              new Statement.Update(
-                  clauses.assignments(), List.of(), Optional.empty(), Optional.empty()));
-      case "DELETE" ->
-          Optional.of(new Statement.Delete(List.of(), Optional.empty(), Optional.empty()));
+          Optional.of(new Statement.Update(clauses.assignments(), List.of(), Optional.empty()));
+      case "DELETE" -> Optional.of(new Statement.Delete(List.of(), Optional.empty()));
       case "INSERT" -> Optional.of(insert(true));
       default -> Optional.empty();
     };

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.sql.syntax.SchemaStatement.Kind;
 
-/// Parses CREATE under [Profile#EXACT], from after that word.
+/// Parses CREATE, from after that word.
 record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
   private static final Set<String> TEMPORARY = Token.words("TEMP TEMPORARY LOCAL GLOBAL");
   private static final Set<Kind> REPLACEABLE = EnumSet.of(Kind.VIEW, Kind.FUNCTION, Kind.TRIGGER);
@@ -67,7 +67,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
         new ArrayList<TableElement>(
             hasElements ? in.enclosedList(common.elements()::element) : List.of());
     List<String> columns = hasElements ? List.of() : in.names();
-    List<SchemaAction.OnPlacement> placement = placement(elements);
+    List<PlacementClause> placement = placement(elements);
     if (hasElements) {
       return new SchemaStatement.CreateTable(name, ifNotExists, elements, placement);
     }
@@ -81,13 +81,13 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
   ///
   /// @param elements receives the primary key that a dump gives as parameters, because its rows
   ///   need that key to find their tablespaces
-  private List<SchemaAction.OnPlacement> placement(List<TableElement> elements) {
+  private List<PlacementClause> placement(List<TableElement> elements) {
     if (!in.is("TABLESPACE")) {
       UnsupportedFeatures.checkTableClause(in);
     }
     in.take("USING", "HEAP");
     in.refuse("USING", "leave the access method out");
-    var placement = new ArrayList<SchemaAction.OnPlacement>();
+    var placement = new ArrayList<PlacementClause>();
     var key = new ArrayList<String>();
     if (!in.take("WITHOUT", "OIDS") && in.take("WITH")) {
       common
@@ -96,11 +96,11 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
               one -> {
                 switch (one.getKey()) {
                   case "tablespace_column" ->
-                      placement.add(new SchemaAction.PlaceRows(one.getValue()));
+                      placement.add(new PlacementClause.PlaceRows(one.getValue()));
                   case "primary_key", "key_column" -> key.add(one.getValue());
                   case "replicated" -> {
                     if (PlacementParser.isOn(one.getValue())) {
-                      placement.add(new SchemaAction.Replicate());
+                      placement.add(new PlacementClause.Replicate());
                     }
                   }
                   default -> {}
@@ -116,7 +116,9 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
               TableElement.IndexOptions.NONE));
     }
     in.refuse("ON COMMIT", "there are no temporary tables");
-    in.after("TABLESPACE", in::name).map(SchemaAction.InTablespace::new).ifPresent(placement::add);
+    in.after("TABLESPACE", in::name)
+        .map(PlacementClause.InTablespace::new)
+        .ifPresent(placement::add);
     return placement;
   }
 

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.TableElement.Constraint;
 
-/// Parses columns and constraints under [Profile#EXACT].
+/// Parses columns and constraints.
 record ElementParser(Tokens in, ExpressionParser expressions) {
   private static final Set<String> CONSTRAINTS =
       Token.words("PRIMARY UNIQUE CHECK CONSTRAINT FOREIGN");

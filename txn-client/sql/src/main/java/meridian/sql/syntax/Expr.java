@@ -2,46 +2,29 @@ package meridian.sql.syntax;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /// An expression as written.
 public sealed interface Expr {
   /// The offset in the statement at which an error in this expression is reported.
   int at();
 
-  /// A string, a number, bytes, TRUE, FALSE, UNKNOWN or NULL.
+  /// A string, a number, TRUE, FALSE or NULL.
   record Literal(int at, Token token) implements Expr {}
 
   /// A parameter, numbered from 1.
   record Parameter(int at, int number) implements Expr {}
 
   /// A column or a whole row, with its qualifiers.
-  ///
-  /// @param mayBeUser whether it is an unquoted `user`, which means CURRENT_USER if no column has
-  ///   that name
-  /// @param variable the variable of a function that has this name
-  record Name(int at, List<String> parts, boolean mayBeUser, Optional<Variable> variable)
-      implements Expr {
-    public Name(int at, List<String> parts) {
-      this(at, parts, false, Optional.empty());
-    }
-  }
+  record Name(int at, List<String> parts) implements Expr {}
 
-  /// What `MERIDIAN_VARIABLE(prefersColumns, value)` says about the name before it.
-  record Variable(boolean prefersColumns, Expr value) {}
-
-  /// `*` or `t.*`, without the columns of H2's EXCEPT.
-  record Star(int at, List<String> table, List<Name> except) implements Expr {}
+  /// `*` or `t.*`.
+  record Star(int at, List<String> table) implements Expr {}
 
   /// DEFAULT in place of an assigned value.
   record Default(int at) implements Expr {}
 
   /// A prefix operator, including NOT.
   record Prefix(int at, String operator, Expr operand) implements Expr {}
-
-  /// `a = b IN (c)` or a similar text. It has PostgreSQL's meaning, `a = (b IN (c))`, if `a` can be
-  /// a boolean, and otherwise H2's, `(a = b) IN (c)`.
-  record Ambiguous(int at, Infix ofPostgres, Expr ofH2) implements Expr {}
 
   /// A binary operator. LIKE and ILIKE are `~~` and `~~*`.
   record Infix(int at, String operator, Expr left, Expr right) implements Expr {}
@@ -80,91 +63,52 @@ public sealed interface Expr {
   /// An array constructor.
   record Array(int at, List<Expr> elements) implements Expr {}
 
-  /// An element of an array or of JSON.
-  ///
-  /// @param isQuoted whether the operand is written with a quoted column name
-  record Subscript(int at, Expr operand, Expr index, boolean isQuoted) implements Expr {}
-
   /// A field of a row or of JSON; `*` for all fields.
   record Member(int at, Expr operand, String name) implements Expr {}
 
   /// A query within an expression.
   ///
-  /// @param keyword EXISTS, UNIQUE or ARRAY; empty for a scalar subquery
+  /// @param keyword EXISTS or ARRAY; empty for a scalar subquery
   /// @param text its tokens, by which a repeated subquery is recognized
   record Subquery(int at, String keyword, Query query, String text) implements Expr {}
 
   /// A function call. Special syntax, such as `position(a IN b)`, becomes a list of arguments.
   ///
-  /// @param name in lower case
-  /// @param layout for H2's calls with keywords among the arguments, these with `#` for each
-  ///   argument
   /// @param qualifier the dotted parts before the name
-  record Call(
-      int at,
-      String name,
-      List<Expr> arguments,
-      Optional<String> layout,
-      Clauses clauses,
-      List<String> qualifier)
+  record Call(int at, String name, List<Expr> arguments, Clauses clauses, List<String> qualifier)
       implements Expr {
-    public Call(
-        int at, String name, List<Expr> arguments, Optional<String> layout, Clauses clauses) {
-      this(at, name, arguments, layout, clauses, List.of());
-    }
-
     public Call(int at, String name, List<Expr> arguments) {
-      this(at, name, arguments, Optional.empty(), Clauses.NONE);
-    }
-
-    /// Returns a plain call of the same function.
-    public Call mapArguments(UnaryOperator<Expr> change) {
-      return new Call(at, name, arguments.stream().map(change).toList());
+      this(at, name, arguments, Clauses.NONE, List.of());
     }
   }
 
-  /// A value that is written as a keyword, such as CURRENT_DATE.
-  record Keyword(int at, String name, String precision) implements Expr {}
-
-  /// Syntax that only H2 has, with `#` in place of each operand.
-  record Extension(int at, String layout, List<Expr> operands) implements Expr {}
-
-  /// An operand that is no value, such as the unit of DATEADD or the name of a sequence.
-  record Verbatim(int at, String text) implements Expr {}
-
-  /// The forms that only [Profile#EXACT] produces.
-  sealed interface Exact extends Expr {}
-
   /// Subscripts in a row, such as `a[1][2:]`. If any is a slice, all are.
-  record Subscripts(int at, Expr operand, boolean isSlice, List<Bounds> bounds) implements Exact {}
+  record Subscripts(int at, Expr operand, boolean isSlice, List<Bounds> bounds) implements Expr {}
 
   /// The bounds of a slice, of which a plain subscript is the upper one.
   record Bounds(Optional<Expr> lower, Optional<Expr> upper) {}
 
   /// A COLLATE clause.
-  record Collate(int at, Expr operand, String collation) implements Exact {}
+  record Collate(int at, Expr operand, String collation) implements Expr {}
 
   /// An argument that has a name, or the keyword VARIADIC.
-  record Argument(int at, Optional<String> name, boolean isVariadic, Expr value) implements Exact {}
+  record Argument(int at, Optional<String> name, boolean isVariadic, Expr value) implements Expr {}
 
   /// COALESCE, NULLIF, GREATEST, LEAST or GROUPING, which look like functions but are syntax; or a
   /// keyword such as CURRENT_DATE, whose one operand is its meaning.
   ///
   /// @param keyword in lower case
-  record Special(int at, String keyword, List<Expr> operands) implements Exact {}
+  record Special(int at, String keyword, List<Expr> operands) implements Expr {}
 
   /// The clauses of an aggregate or window function.
-  ///
-  /// @param options H2's FROM LAST and IGNORE NULLS
   record Clauses(
       boolean isDistinct,
       List<Query.Order> order,
       List<Query.Order> withinGroup,
       Optional<Expr> filter,
-      String options,
       Optional<Window> over) {
     public static final Clauses NONE =
-        new Clauses(false, List.of(), List.of(), Optional.empty(), "", Optional.empty());
+        new Clauses(false, List.of(), List.of(), Optional.empty(), Optional.empty());
   }
 
   /// A window.

@@ -3,9 +3,7 @@ package meridian.sql.syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /// Parses operators, with PostgreSQL's precedence.
 final class ExpressionParser {
@@ -27,21 +25,20 @@ final class ExpressionParser {
     SIGN
   }
 
-  private static final Set<String> MATCHES = Token.words("BETWEEN IN LIKE ILIKE SIMILAR REGEXP");
+  private static final Set<String> MATCHES = Token.words("BETWEEN IN LIKE ILIKE SIMILAR");
   private static final Set<String> PUNCTUATION = Token.words("( ) [ ] { } , ; . : :: := =>");
-  private static final Set<String> PREFIXES = Token.words("~ |/ ||/");
   private static final Set<String> QUANTIFIERS = Token.words("ANY SOME ALL");
   private static final Set<String> AFTER_LABEL = Token.words(", ) FROM WHERE UNION");
   private static final Set<String> COLLATIONS = Token.words("default C POSIX ucs_basic");
 
   private final Tokens in;
   private final OperandParser operands;
-  private final ExactOperandParser exactOperands;
+  private final QueryParser queries;
 
   ExpressionParser(Tokens in, QueryParser queries) {
     this.in = in;
-    this.operands = new OperandParser(in, this, queries, new CallParser(in, this, queries));
-    this.exactOperands = new ExactOperandParser(in, this, queries);
+    this.operands = new OperandParser(in, this, queries);
+    this.queries = queries;
   }
 
   Expr expression() {
@@ -64,21 +61,11 @@ final class ExpressionParser {
   }
 
   Expr operand() {
-    return in.isExact() ? exactOperands.operand() : operands.operand();
+    return operands.operand();
   }
 
   Expr.Window window() {
-    return operands.calls().window();
-  }
-
-  /// Whether the rest of a predicate comes next, as in H2's `CASE a WHEN > 1`.
-  boolean isAtPredicate() {
-    Level level = level();
-    return level == Level.IS || level == Level.COMPARISON || level == Level.MATCH;
-  }
-
-  Expr predicate(Expr left) {
-    return operation(left, level());
+    return new WindowParser(in, this, queries).window();
   }
 
   private Expr above(Level floor) {
@@ -92,7 +79,7 @@ final class ExpressionParser {
             }
             in.checkChain(++length);
             left = operation(left, level);
-            if (in.isExact() && level() == level && isNonAssociative(left, level)) {
+            if (level() == level && isNonAssociative(left, level)) {
               throw in.unexpected();
             }
           }
@@ -103,8 +90,7 @@ final class ExpressionParser {
   /// Where no operand follows, a word such as AND is the name of a result column.
   private boolean isAtLabel() {
     Token after = in.peek(1);
-    return in.isExact()
-        && Keywords.isBareLabel(in.peek())
+    return Keywords.isBareLabel(in.peek())
         && (after.isAny(AFTER_LABEL) || after.category() == Token.Category.END);
   }
 
@@ -123,10 +109,7 @@ final class ExpressionParser {
     if (in.is("-") || in.is("+")) {
       return new Expr.Prefix(at, in.next().key(), above(Level.SIGN));
     }
-    if (in.peek().isAny(PREFIXES) || (in.is("@") && !(in.isJdbc() && in.peek(1).isName()))) {
-      return new Expr.Prefix(at, in.next().key(), above(Level.OTHER));
-    }
-    if (in.isExact() && level() == Level.OTHER) {
+    if (level() == Level.OTHER) {
       String operator = in.take("OPERATOR") ? qualifiedOperator() : in.next().key();
       return new Expr.Prefix(at, operator, above(Level.OTHER));
     }
@@ -142,17 +125,13 @@ final class ExpressionParser {
       case "=", "<>", "<", "<=", ">", ">=" -> Level.COMPARISON;
       case "NOT" -> in.peek(1).isAny(MATCHES) ? Level.MATCH : Level.NONE;
       case "BETWEEN", "IN", "LIKE", "ILIKE" -> Level.MATCH;
-      case "REGEXP" -> in.isExact() ? Level.NONE : Level.MATCH;
       case "SIMILAR" -> in.peek(1).is("TO") ? Level.MATCH : Level.NONE;
       case "OPERATOR", "OVERLAPS" -> in.peek(1).is("(") ? Level.OTHER : Level.NONE;
       case "+", "-" -> Level.SUM;
       case "*", "/", "%" -> Level.PRODUCT;
       case "^" -> Level.POWER;
-      case "AT" ->
-          in.peek(1).is("TIME") || (in.peek(1).is("LOCAL") && !in.isExact())
-              ? Level.ZONE
-              : Level.NONE;
-      case "COLLATE" -> in.isExact() ? Level.COLLATE : Level.ZONE;
+      case "AT" -> in.peek(1).is("TIME") ? Level.ZONE : Level.NONE;
+      case "COLLATE" -> Level.COLLATE;
       default ->
           next.category() == Token.Category.SIGN && !next.isAny(PUNCTUATION)
               ? Level.OTHER
@@ -184,12 +163,7 @@ final class ExpressionParser {
       case "IN" ->
           in.isSubquery()
               ? new Expr.Quantified(at, "=", left, false, operands.subquery(""))
-              : new Expr.In(
-                  at,
-                  left,
-                  in.isExact()
-                      ? in.enclosed(() -> in.list(this::expression))
-                      : in.enclosedList(this::expression));
+              : new Expr.In(at, left, in.enclosed(() -> in.list(this::expression)));
       case "LIKE", "ILIKE" -> {
         Expr match = infix(at, operator.equals("LIKE") ? "~~" : "~~*", left, level);
         yield match instanceof Expr.Infix like && in.take("ESCAPE")
@@ -202,32 +176,26 @@ final class ExpressionParser {
         in.after("ESCAPE", this::value).ifPresent(pattern::add);
         yield new Expr.Infix(at, "~", left, new Expr.Call(at, "similar_to_escape", pattern));
       }
-      case "REGEXP" -> infix(at, "~", left, level);
       case "OPERATOR" -> infix(at, qualifiedOperator(), left, level);
-      case "AT" ->
-          in.expectAny("TIME ZONE", "LOCAL").equals("LOCAL")
-              ? new Expr.Extension(at, "(# AT LOCAL)", List.of(left))
-              : new Expr.Call(at, "timezone", List.of(above(level), left));
+      case "AT" -> {
+        in.expect("TIME", "ZONE");
+        yield new Expr.Call(at, "timezone", List.of(above(level), left));
+      }
       case "COLLATE" -> {
         collation();
-        yield in.isExact() ? new Expr.Collate(at, left, in.peek(-1).value()) : left;
+        yield new Expr.Collate(at, left, in.peek(-1).value());
       }
-      // These compare texts in the collation C, like the plain operators.
-      case "~<~", "~<=~", "~>~", "~>=~" ->
-          infix(at, in.isExact() ? operator : operator.replace("~", ""), left, level);
       default -> infix(at, operator, left, level);
     };
   }
 
   private Expr escaped(Expr.Infix like, Expr escape) {
     int at = like.at();
-    return in.isExact()
-        ? new Expr.Infix(
-            at,
-            like.operator(),
-            like.left(),
-            new Expr.Call(at, "like_escape", List.of(like.right(), escape)))
-        : new Expr.Call(at, like.operator(), List.of(like.left(), like.right(), escape));
+    return new Expr.Infix(
+        at,
+        like.operator(),
+        like.left(),
+        new Expr.Call(at, "like_escape", List.of(like.right(), escape)));
   }
 
   /// Reads what follows the keyword OPERATOR.
@@ -259,9 +227,7 @@ final class ExpressionParser {
 
   private Expr infix(int at, String operator, Expr left, Level level) {
     if (!in.peek().isAny(QUANTIFIERS) || !in.peek(1).is("(")) {
-      return level == Level.COMPARISON && !in.isExact()
-          ? comparison(at, operator, left)
-          : new Expr.Infix(at, operator, left, above(level));
+      return new Expr.Infix(at, operator, left, above(level));
     }
     boolean isAll = in.next().is("ALL");
     return new Expr.Quantified(
@@ -272,58 +238,16 @@ final class ExpressionParser {
         in.isSubquery() ? operands.subquery("") : in.enclosed(this::expression));
   }
 
-  private Expr comparison(int at, String operator, Expr left) {
-    // An operator before this offset is a prefix, or is within parentheses.
-    int outside = (in.is("(") ? in.afterGroup(0) : in.peek(1)).start();
-    var whole = new Expr.Infix(at, operator, left, above(Level.COMPARISON));
-    return whole.right().at() < outside
-        ? whole
-        : withOperand(whole.right(), right -> new Expr.Infix(at, operator, left, right))
-            .<Expr>map(ofH2 -> new Expr.Ambiguous(at, whole, ofH2))
-            .orElse(whole);
-  }
-
-  /// Changes the left operand of IN or BETWEEN. Returns empty for other expressions.
-  private static Optional<Expr> withOperand(Expr match, UnaryOperator<Expr> change) {
-    int at = match.at();
-    return switch (match) {
-      case Expr.In list ->
-          Optional.of(new Expr.In(at, change.apply(list.operand()), list.values()));
-      case Expr.Quantified some ->
-          Optional.of(
-              new Expr.Quantified(
-                  at, some.operator(), change.apply(some.operand()), some.isAll(), some.set()));
-      case Expr.Between range ->
-          Optional.of(
-              new Expr.Between(
-                  at,
-                  change.apply(range.operand()),
-                  range.low(),
-                  range.high(),
-                  range.isSymmetric()));
-      case Expr.Prefix not when not.operator().equals("NOT") ->
-          withOperand(not.operand(), change).map(one -> new Expr.Prefix(at, "NOT", one));
-      default -> Optional.empty();
-    };
-  }
-
   private Expr test(int at, Expr left) {
     String is = in.take("NOT") ? "IS NOT " : "IS ";
     if (in.take("DISTINCT", "FROM")) {
       return new Expr.Infix(at, is + "DISTINCT FROM", left, above(Level.IS));
     }
     int start = in.index();
-    if (in.isExact()) {
-      for (String form : List.of("DOCUMENT", "NORMALIZED", "NFC", "NFD", "NFKC", "NFKD")) {
-        in.refuse(form, UnsupportedFeatures.MANUAL);
-      }
-      in.expectAny("NULL", "TRUE", "FALSE", "UNKNOWN");
-    } else if (in.take("OF")) {
-      in.enclosedList(() -> TypeName.parse(in));
-    } else if (in.expectAny("NULL", "TRUE", "FALSE", "UNKNOWN", "JSON").equals("JSON")) {
-      in.takeAny("VALUE", "ARRAY", "OBJECT", "SCALAR");
-      in.takeAny("WITH UNIQUE KEYS", "WITHOUT UNIQUE KEYS", "WITH UNIQUE", "WITHOUT UNIQUE");
+    for (String form : List.of("DOCUMENT", "NORMALIZED", "NFC", "NFD", "NFKC", "NFKD")) {
+      in.refuse(form, UnsupportedFeatures.MANUAL);
     }
+    in.expectAny("NULL", "TRUE", "FALSE", "UNKNOWN");
     return new Expr.Test(at, left, is + in.textSince(start).toUpperCase(Locale.ROOT));
   }
 }

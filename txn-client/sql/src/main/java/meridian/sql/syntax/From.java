@@ -17,9 +17,6 @@ public sealed interface From {
   /// A function, or the functions of ROWS FROM.
   record Functions(int at, List<Expr> calls, boolean hasOrdinality, Alias alias) implements From {}
 
-  /// H2's OLD, NEW or FINAL TABLE.
-  record Changed(int at, String version, Statement change, Alias alias) implements From {}
-
   /// A join. A cross join is an inner join without a condition.
   record Join(
       int at,

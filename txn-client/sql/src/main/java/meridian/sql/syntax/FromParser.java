@@ -4,11 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /// Parses the items of a FROM clause.
-record FromParser(
-    Tokens in, ExpressionParser expressions, QueryParser queries, Supplier<Statement> statements) {
+record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) {
   private static final Set<String> JOINS = Token.words("JOIN INNER LEFT RIGHT FULL CROSS NATURAL");
 
   From joined() {
@@ -32,10 +30,10 @@ record FromParser(
       return new From.Join(at, side, left, primary(), isNatural, List.of(), Optional.empty());
     }
     From right = in.nested(this::joined);
-    if (in.isExact() && !in.is("USING") && !in.is("ON")) {
+    if (!in.is("USING") && !in.is("ON")) {
       throw in.expected("ON or USING");
     }
-    if (in.isExact() && in.is("USING", "(") && in.afterGroup(1).is("AS")) {
+    if (in.is("USING", "(") && in.afterGroup(1).is("AS")) {
       throw SqlError.unsupported("an alias after USING", "name the column alone").at(in.offset());
     }
     return in.take("USING")
@@ -53,29 +51,17 @@ record FromParser(
 
   private From primary() {
     int at = in.offset();
-    boolean isLateral =
-        (in.peek(1).is("(") || in.peek(2).is("(") || in.peek(2).is(".") || !in.isJdbc())
-            && in.take("LATERAL");
+    boolean isLateral = in.take("LATERAL");
     if (in.isSubquery()) {
       return new From.Derived(at, in.enclosed(queries::query), isLateral, alias());
     }
-    if (in.is("VALUES") && !in.isExact()) {
-      return new From.Derived(at, queries.values(), false, alias());
-    }
     if (in.is("(")) {
       From join = in.enclosed(this::joined);
-      if (in.isExact() && !(join instanceof From.Join)) {
+      if (!(join instanceof From.Join)) {
         throw in.expected("a join within the parentheses");
       }
       From.Alias alias = alias();
       return alias.name().isEmpty() ? join : new From.Renamed(at, join, alias);
-    }
-    String version = in.takeAny("OLD TABLE", "NEW TABLE", "FINAL TABLE");
-    if (!version.isEmpty() && in.isExact()) {
-      throw SqlError.unsupported(version, "use RETURNING in a WITH query").at(at);
-    }
-    if (!version.isEmpty()) {
-      return new From.Changed(at, version, in.enclosed(statements), alias());
     }
     boolean isList = in.take("ROWS", "FROM");
     if (isList
@@ -92,16 +78,14 @@ record FromParser(
   }
 
   static List<String> tableName(Tokens in) {
-    if (!in.isJdbc()) {
-      in.take("ONLY");
-    }
+    in.take("ONLY");
     return in.qualifiedName();
   }
 
   private From.Alias alias() {
-    boolean hasOnlyColumns = in.isExact() && in.is("AS", "(") && in.take("AS");
+    boolean hasOnlyColumns = in.is("AS", "(") && in.take("AS");
     Optional<String> name = hasOnlyColumns ? Optional.empty() : in.alias();
-    if (in.isExact() && in.is("(", ")")) {
+    if (in.is("(", ")")) {
       throw in.unexpected();
     }
     var types = new ArrayList<TypeName>();
@@ -111,7 +95,7 @@ record FromParser(
             : in.enclosedList(
                 () -> {
                   String column = in.name();
-                  if (in.isExact() ? in.peek().isName() : in.isName()) {
+                  if (in.peek().isName()) {
                     types.add(TypeName.parse(in));
                   }
                   return column;
@@ -119,7 +103,7 @@ record FromParser(
     if (hasOnlyColumns && types.isEmpty()) {
       throw in.expected("an alias, or a type for each column");
     }
-    in.refuse("USE INDEX", "leave the hint out; EXPLAIN shows the chosen index");
+
     in.refuse("TABLESAMPLE", "filter with random()");
     return new From.Alias(name, columns, types);
   }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Parses the definitions of functions and triggers under [Profile#EXACT].
+/// Parses the definitions of functions and triggers.
 record FunctionParser(Tokens in) {
   private static final String MANUAL = "see docs/sql/triggers.md";
   private static final Set<String> AFTER_PARAMETER = Set.of(",", ")", "DEFAULT", "=", "%");

@@ -84,7 +84,7 @@ public record FunctionSource(
     if (!result.startsWith(TABLE)) {
       return List.of();
     }
-    var in = new Tokens(Lexer.tokens(result, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(result));
     in.next();
     return new FunctionParser(in).columns();
   }

@@ -2,9 +2,7 @@ package meridian.sql.syntax;
 
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /// The types of parameters and results. Each is a text: PostgreSQL's standard name without a
 /// length, or the qualified name of an enum or a domain.
@@ -31,22 +29,7 @@ public final class FunctionTypes {
 
   private FunctionTypes() {}
 
-  public static String of(TypeName type) {
-    String written = type.element().replaceAll("\\(.*\\)", "").toLowerCase(Locale.ROOT);
-    return NAMES.getOrDefault(
-            written,
-            type.parts().stream().map(Identifiers::quotedIfNeeded).collect(Collectors.joining(".")))
-        + (type.dimensions() > 0 ? "[]" : "");
-  }
-
   public static boolean isBuiltIn(String type) {
     return NAMES.containsKey(type.replace("[]", ""));
-  }
-
-  /// Returns the type in which a call passes values of a type. Only the system catalogs know the
-  /// OIDs of names.
-  public static String passedAs(String type) {
-    return type.replaceFirst("^(void|character|name|reg(class|type|namespace))(?=\\[|$)", "text")
-        .replaceFirst("^oid(?=\\[|$)", "bigint");
   }
 }

@@ -55,14 +55,14 @@ public final class Identifiers {
 
   /// Splits a name that is given as a text, such as `app."Ids"`. As in PostgreSQL, a part needs
   /// quotes only for dots and upper case.
-  public static List<String> parts(String text, Profile profile) {
+  public static List<String> parts(String text) {
     var parts = new ArrayList<String>();
     int end = 0;
     for (Matcher part = PART.matcher(text); part.find(); end = part.end()) {
       parts.add(
           part.group(1) != null
               ? part.group(1).replace("\"\"", "\"")
-              : (profile == Profile.JDBC ? part.group(2) : Lexer.folded(part.group(2))).strip());
+              : Lexer.folded(part.group(2)).strip());
     }
     if (parts.isEmpty() || end < text.length()) {
       throw new SqlError("42602", "invalid name " + text);

@@ -10,13 +10,9 @@ import meridian.sql.syntax.Token.Category;
 /// Splits SQL text into tokens, for the parser and for every tool that reads SQL.
 public final class Lexer {
   /// Bounds memory, since a token and its nodes take far more space than their text.
-  private static final int TOKENS_MAX = 4_000_000;
+  private static final int TOKENS_MAX = 1_000_000;
 
-  /// A gateway's connections share one heap.
-  private static final int GATEWAY_TOKENS_MAX = 1_000_000;
-
-  private static final int PARAMETERS_MAX = 100_000;
-  private static final int GATEWAY_PARAMETERS_MAX = 65_535;
+  private static final int PARAMETERS_MAX = 65_535;
 
   private static final Pattern NUMBER =
       Pattern.compile(
@@ -30,7 +26,8 @@ public final class Lexer {
   private static final Pattern UESCAPE = Pattern.compile("(?i)\\s*+UESCAPE\\s*+'([^'])'");
 
   private final String text;
-  private final boolean isJdbc;
+
+  /// Whether it has PostgreSQL's rules. Otherwise names keep their case, and `?` is a parameter.
   private final boolean isExact;
 
   /// Whether tokens keep their text as written, and no text is an error.
@@ -44,22 +41,26 @@ public final class Lexer {
   private int unnumbered;
   private boolean hasNumbered;
 
-  private Lexer(String text, Profile profile, boolean isVerbatim) {
+  private Lexer(String text, boolean isExact, boolean isVerbatim) {
     this.text = text;
-    this.isJdbc = profile == Profile.JDBC;
-    this.isExact = profile == Profile.EXACT;
+    this.isExact = isExact;
     this.isVerbatim = isVerbatim;
     this.matcher = NUMBER.matcher(text);
   }
 
-  public static Lexer of(String text, Profile profile) {
-    return new Lexer(text, profile, false);
+  public static Lexer of(String text) {
+    return new Lexer(text, true, false);
+  }
+
+  /// Returns a lexer for the texts that releases before 0.6.0 have stored or dumped.
+  public static Lexer ofFormer(String text) {
+    return new Lexer(text, false, false);
   }
 
   /// Returns a lexer that accepts any text, such as a part of a statement or another database's
   /// dump. The value of each token is its text as written.
   public static Lexer verbatim(String text) {
-    return new Lexer(text, Profile.JDBC, true);
+    return new Lexer(text, false, true);
   }
 
   /// Makes `[name]` a quoted name, as in SQLite.
@@ -75,18 +76,19 @@ public final class Lexer {
   }
 
   /// Returns the tokens of a text. The last one marks its end.
-  public static List<Token> tokens(String text, Profile profile) {
-    return of(text, profile).remaining();
+  public static List<Token> tokens(String text) {
+    return of(text).remaining();
   }
 
   /// Returns the tokens that have not been read. The last one marks the end.
   public List<Token> remaining() {
-    int limit = isVerbatim ? Integer.MAX_VALUE : isJdbc ? TOKENS_MAX : GATEWAY_TOKENS_MAX;
+    int limit = isExact ? TOKENS_MAX : Integer.MAX_VALUE;
     var tokens = new ArrayList<Token>();
     do {
       if (tokens.size() > limit) {
-        String remedy = isJdbc ? "split it" : "split it, or use COPY";
-        throw new SqlError("54000", "the statement has more than " + limit + " tokens: " + remedy)
+
+        throw new SqlError(
+                "54000", "the statement has more than " + limit + " tokens: split it, or use COPY")
             .at(start);
       }
       tokens.add(next());
@@ -137,7 +139,7 @@ public final class Lexer {
     if (first == '\'') {
       return token(Category.STRING, string(false).replace("''", "'"));
     }
-    if (first == '"' || (first == '`' && isJdbc)) {
+    if (first == '"' || (first == '`' && !isExact)) {
       String quote = String.valueOf(first);
       return token(Category.QUOTED, delimited(false).replace(quote + quote, quote));
     }
@@ -152,9 +154,9 @@ public final class Lexer {
       take(isExact ? DECIMAL : NUMBER);
       return token(Category.NUMBER, matcher.group());
     }
-    if (first == '?' && isJdbc && !isVerbatim && peek(1) == '?') {
+    if (first == '?' && !isExact && !isVerbatim && peek(1) == '?') {
       at++; // as in PostgreSQL's driver, ?? stands for the operator ?
-    } else if ((first == '?' && isJdbc) || (first == '$' && isDigit(peek(1)))) {
+    } else if ((first == '?' && !isExact) || (first == '$' && isDigit(peek(1)))) {
       return parameter();
     }
     return first == '$' && take(DOLLAR_TAG)
@@ -165,7 +167,7 @@ public final class Lexer {
   private Token sign() {
     int from = at;
     boolean precedesVariable =
-        isJdbc
+        !isExact
             && peek(1) == '@'
             && Character.isLetter(peek(2))
             && !text.regionMatches(true, at + 2, "ARRAY[", 0, 6);
@@ -204,7 +206,7 @@ public final class Lexer {
     }
     String word = text.substring(start, at);
     // The upper case of some other letters is ASCII, and would make a keyword of the name `ıs`.
-    boolean mayBeKeyword = isJdbc || word.chars().allMatch(c -> c < 128);
+    boolean mayBeKeyword = !isExact || word.chars().allMatch(c -> c < 128);
     String key = mayBeKeyword ? word.toUpperCase(Locale.ROOT) : word;
     if (key.equals("U") && peek(0) == '&' && (peek(1) == '\'' || peek(1) == '"')) {
       at++;
@@ -219,13 +221,10 @@ public final class Lexer {
         if (isExact) {
           yield new Token(Category.WORD, "nchar", "NCHAR", start, at);
         }
-        String body = string(false).replace("''", "'");
-        yield isJdbc
-            ? token(Category.STRING, body)
-            : new Token(Category.STRING, body, Token.NATIONAL, start, at);
+        yield token(Category.STRING, string(false).replace("''", "'"));
       }
       case "X" -> token(Category.BYTES, string(false));
-      default -> new Token(Category.WORD, isJdbc ? word : folded(word), key, start, at);
+      default -> new Token(Category.WORD, !isExact ? word : folded(word), key, start, at);
     };
   }
 
@@ -284,11 +283,8 @@ public final class Lexer {
     if (hasNumbered && unnumbered > 0) {
       throw new SqlError("42601", "numbered and unnumbered parameters cannot be mixed");
     }
-    if (!isJdbc && (number < 1 || number > GATEWAY_PARAMETERS_MAX)) {
-      throw new SqlError("42P02", "parameters are numbered from $1 to $" + GATEWAY_PARAMETERS_MAX);
-    }
     if (number < 1 || number > PARAMETERS_MAX) {
-      throw new SqlError("42601", "parameters are numbered from 1 to " + PARAMETERS_MAX);
+      throw new SqlError("42P02", "parameters are numbered from $1 to $" + PARAMETERS_MAX);
     }
     return token(Category.PARAMETER, Integer.toString(number));
   }
@@ -298,7 +294,7 @@ public final class Lexer {
     int from = at;
     int end = text.indexOf(closing, from);
     if (end < 0) {
-      endWithin(opening, closing, "dollar-quoted string", false);
+      endWithin(opening, "dollar-quoted string");
       return "";
     }
     at = end + closing.length();
@@ -317,14 +313,14 @@ public final class Lexer {
   /// H2 joins any two strings, and PostgreSQL only those with a line break between them.
   private boolean skipToContinuation() {
     int end = at;
-    if (isJdbc) {
+    if (!isExact) {
       skipSpace();
     } else {
       skipBlanks();
     }
     boolean continues =
         peek(0) == '\''
-            && (isJdbc || text.indexOf('\n', end, at) >= 0 || text.indexOf('\r', end, at) >= 0);
+            && (!isExact || text.indexOf('\n', end, at) >= 0 || text.indexOf('\r', end, at) >= 0);
     at = continues ? at : end;
     return continues;
   }
@@ -339,10 +335,8 @@ public final class Lexer {
       }
     }
     endWithin(
-        (hasEscapes ? "E" : "") + quote,
-        "quote",
-        quote == '"' ? "quoted identifier" : "quoted string",
-        !hasEscapes);
+        (hasEscapes ? "E" : "") + quote, quote == '"' ? "quoted identifier" : "quoted string");
+
     return "";
   }
 
@@ -357,9 +351,9 @@ public final class Lexer {
   private void skipBlanks() {
     while (at < text.length()) {
       char c = peek(0);
-      if (isJdbc ? c <= ' ' || Character.isSpaceChar(c) : " \t\n\r\f".indexOf(c) >= 0) {
+      if (!isExact ? c <= ' ' || Character.isSpaceChar(c) : " \t\n\r\f".indexOf(c) >= 0) {
         at++;
-      } else if (c == peek(1) && (c == '-' || (c == '/' && isJdbc && !isVerbatim))) {
+      } else if (c == peek(1) && (c == '-' || (c == '/' && !isExact && !isVerbatim))) {
         while (at < text.length() && peek(0) != '\n' && peek(0) != '\r') {
           at++;
         }
@@ -373,7 +367,7 @@ public final class Lexer {
     int open = 0;
     do {
       if (at >= text.length()) {
-        endWithin("/* ".repeat(open), "*/", "/* comment", true);
+        endWithin("/* ".repeat(open), "/* comment");
         return;
       }
       int step = text.startsWith("/*", at) ? 1 : text.startsWith("*/", at) ? -1 : 0;
@@ -385,12 +379,9 @@ public final class Lexer {
   /// Handles the end of the text within quotes or a comment.
   ///
   /// @param name PostgreSQL's name of the notation
-  /// @param isReadByH2 whether H2 has the notation too, and so determines the SQLSTATE
-  private void endWithin(String opening, String closing, String name, boolean isReadByH2) {
+  private void endWithin(String opening, String name) {
     if (!isVerbatim) {
-      throw isJdbc
-          ? new SqlError(isReadByH2 ? "42000" : "42601", "the closing " + closing + " is missing")
-          : new SqlError("42601", "unterminated " + name);
+      throw new SqlError("42601", "unterminated " + name);
     }
     unclosed = opening;
     at = text.length();
@@ -411,7 +402,7 @@ public final class Lexer {
   }
 
   private boolean isForeignLetter(char c) {
-    return isJdbc ? Character.isSurrogate(c) : c >= 128;
+    return !isExact ? Character.isSurrogate(c) : c >= 128;
   }
 
   private static boolean isDigit(char c) {

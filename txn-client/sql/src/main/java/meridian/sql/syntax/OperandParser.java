@@ -2,62 +2,129 @@ package meridian.sql.syntax;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import meridian.sql.syntax.Token.Category;
 
 /// Parses the operands of operators: constants, names, constructors, CASE, casts and subscripts.
-record OperandParser(
-    Tokens in, ExpressionParser expressions, QueryParser queries, CallParser calls) {
-  private static final Set<String> KEYWORD_VALUES =
-      Token.words(
-          """
-      CURRENT_DATE CURRENT_TIME CURRENT_TIMESTAMP LOCALTIME LOCALTIMESTAMP CURRENT_USER SESSION_USER
-      CURRENT_ROLE CURRENT_CATALOG CURRENT_SCHEMA
-      """);
-  private static final Set<String> H2_KEYWORD_VALUES =
-      Token.words("ROWNUM SYSTEM_USER CURRENT_PATH");
-  private static final Set<String> RESERVED_FUNCTIONS = Token.words("LEFT RIGHT ANY SOME TABLE");
-  private static final Set<String> SIZED_TYPES =
-      Token.words("TIME TIMESTAMP TIMESTAMPTZ CHAR VARCHAR NUMERIC");
+record OperandParser(Tokens in, ExpressionParser expressions, QueryParser queries) {
+  private static final Set<String> CONSTANTS = Token.words("NULL TRUE FALSE");
+  private static final Set<String> AFTER_TYPE = Token.words("( PRECISION VARYING CHAR CHARACTER");
 
   Expr operand() {
-    int start = in.index();
     Expr operand = primary();
-    for (int length = 0; ; length++) {
+    for (int length = 0; in.take("::"); length++) {
       in.checkChain(length);
-      int at = in.offset();
-      if (in.take("::")) {
-        operand = new Expr.Cast(operand.at(), operand, TypeName.parse(in), false);
-      } else if (in.take("[")) {
-        operand = subscript(at, operand, in.hasQuotedNameSince(start));
-        in.expect("]");
-      } else if (in.take(".")) {
-        operand = new Expr.Member(at, operand, in.take("*") ? "*" : in.label());
-      } else if (in.take("FORMAT", "JSON")) {
-        operand = new Expr.Extension(at, "(# FORMAT JSON)", List.of(operand));
-      } else {
-        // In H2, `n DAY` is an interval.
-        String fields = in.isJdbc() ? TypeName.fields(in) : "";
-        return fields.isEmpty()
-            ? operand
-            : new Expr.Cast(
-                at,
-                operand,
-                new TypeName("interval", "INTERVAL" + fields, 0),
-                operand instanceof Expr.Infix);
-      }
+      operand = new Expr.Cast(operand.at(), operand, TypeName.parse(in), false);
     }
+    return operand;
   }
 
-  private Expr subscript(int at, Expr array, boolean isQuoted) {
-    Expr low = in.is(":") ? constant(at, Category.NUMBER, "0") : expressions.expression();
-    if (!in.take(":")) {
-      return new Expr.Subscript(at, array, low, isQuoted);
+  private Expr primary() {
+    int at = in.offset();
+    return switch (in.peek().category()) {
+      case STRING, BYTES, NUMBER -> new Expr.Literal(at, in.next());
+      case PARAMETER -> selections(new Expr.Parameter(at, Integer.parseInt(in.next().value())));
+      case WORD, QUOTED -> word(at);
+      case SIGN, END -> sign(at);
+    };
+  }
+
+  private Expr sign(int at) {
+    if (in.isSubquery()) {
+      return selections(subquery(""));
     }
-    Expr high = in.is("]") ? constant(at, Category.NUMBER, "2147483647") : expressions.expression();
-    return new Expr.Call(at, "[:]", List.of(array, low, high));
+    if (!in.is("(")) {
+      throw in.expected("an expression");
+    }
+    List<Expr> fields = in.enclosed(() -> in.list(expressions::expression));
+    return fields.size() == 1 ? selections(fields.getFirst()) : row(at, fields);
+  }
+
+  /// Reads any fields and subscripts.
+  private Expr selections(Expr whole) {
+    Expr part = whole;
+    for (int length = 0; in.is(".") || in.is("["); length++) {
+      in.checkChain(length);
+      int at = in.offset();
+      part =
+          in.take(".")
+              ? new Expr.Member(at, part, in.take("*") ? "*" : in.label())
+              : subscripts(at, part);
+    }
+    return part;
+  }
+
+  private Expr subscripts(int at, Expr operand) {
+    var bounds = new ArrayList<Expr.Bounds>();
+    boolean isSlice = false;
+    while (in.take("[")) {
+      Optional<Expr> first = in.is(":") ? Optional.empty() : Optional.of(expressions.expression());
+      if (in.take(":")) {
+        isSlice = true;
+        bounds.add(
+            new Expr.Bounds(
+                first, in.is("]") ? Optional.empty() : Optional.of(expressions.expression())));
+      } else {
+        bounds.add(new Expr.Bounds(Optional.of(constant(at, Category.NUMBER, "1")), first));
+      }
+      in.expect("]");
+    }
+    return new Expr.Subscripts(at, operand, isSlice, bounds);
+  }
+
+  private Expr word(int at) {
+    if (in.peek().isAny(CONSTANTS)) {
+      return new Expr.Literal(at, in.next());
+    }
+    boolean isCall = in.peek(1).is("(");
+    return switch (in.peek().key()) {
+      case "DEFAULT" -> new Expr.Default(in.next().start());
+      case "CASE" -> choice(in.next().start());
+      case "CAST" -> cast(in.next().start());
+      case "ARRAY" -> {
+        in.next();
+        yield isCall ? subquery("ARRAY") : array();
+      }
+      case "CURRENT_TIME" -> now("timetz");
+      case "CURRENT_TIMESTAMP" -> now("timestamptz");
+      case "LOCALTIME" -> now("time");
+      case "LOCALTIMESTAMP" -> now("timestamp");
+      case "CURRENT_DATE" -> now("date");
+      case "CURRENT_USER", "CURRENT_ROLE", "USER" -> keyword("current_user");
+      case "SESSION_USER" -> keyword("session_user");
+      case "CURRENT_CATALOG" -> keyword("current_database");
+      case String key when key.equals("CURRENT_SCHEMA") && !isCall -> keyword("current_schema");
+      case String key when key.equals("EXISTS") && isCall -> subquery(in.next().key());
+      case String key when key.equals("ROW") && isCall ->
+          row(in.next().start(), in.enclosedList(expressions::expression));
+      default -> isTypedLiteral() ? typedLiteral(at) : named(at);
+    };
+  }
+
+  private Expr named(int at) {
+    if (in.peek(1).is("(")) {
+      return new CallParser(in, expressions, queries).unqualified();
+    }
+    List<String> name = in.qualifiedName();
+    if (in.is("(")) {
+      return new CallParser(in, expressions, queries).ordinary(at, name);
+    }
+    in.columnOffsets.add(at);
+    return in.take(".", "*") ? new Expr.Star(at, name) : selections(new Expr.Name(at, name));
+  }
+
+  private Expr row(int at, List<Expr> fields) {
+    if (!in.take("OVERLAPS")) {
+      return new Expr.Row(at, fields);
+    }
+    in.take("ROW");
+    var ends = new ArrayList<>(fields);
+    ends.addAll(in.enclosedList(expressions::expression));
+    if (fields.size() != 2 || ends.size() != 4) {
+      throw new SqlError("42601", "each side of OVERLAPS must have two values").at(at);
+    }
+    return CallParser.builtIn(at, "overlaps", ends);
   }
 
   static Expr constant(int at, Category category, String value) {
@@ -71,245 +138,78 @@ record OperandParser(
         at, keyword, in.enclosed(queries::query), keyword + in.textSince(start));
   }
 
-  /// A CHAR behaves like any other string unless it ends in blanks, which a text column drops.
-  private static Expr literal(int at, Token token) {
-    var literal = new Expr.Literal(at, token);
-    return token.is(Token.NATIONAL) && token.value().endsWith(" ")
-        ? new Expr.Cast(at, literal, TypeName.of("char(" + token.value().length() + ")"), true)
-        : literal;
-  }
-
-  private Expr primary() {
-    int at = in.offset();
-    return switch (in.peek().category()) {
-      case STRING, BYTES, NUMBER -> literal(at, in.next());
-      case PARAMETER -> new Expr.Parameter(at, Integer.parseInt(in.next().value()));
-      case WORD, QUOTED -> word(at);
-      case SIGN, END -> sign(at);
-    };
-  }
-
-  private Expr sign(int at) {
-    if (in.isSubquery()) {
-      return subquery("");
-    }
-    if (in.is("(")) {
-      List<Expr> fields = in.enclosedList(expressions::expression);
-      return fields.size() == 1 ? fields.getFirst() : new Expr.Row(at, fields);
-    }
-    if (in.take("*")) {
-      return star(at, List.of());
-    }
-    if (in.take("@")) {
-      var variable = new Expr.Verbatim(at, "@" + Token.quoted(in.label()));
-      return in.take(":=")
-          ? new Expr.Extension(at, "SET(#, #)", List.of(variable, expressions.expression()))
-          : new Expr.Extension(at, "#", List.of(variable));
-    }
-    throw in.expected("an expression");
-  }
-
-  private Expr star(int at, List<String> table) {
-    boolean excludes = in.is("EXCEPT", "(") && !in.peek(2).is("SELECT") && in.take("EXCEPT");
-    return new Expr.Star(
+  /// Reads a keyword for the transaction's time, which is `now()` as some type.
+  private Expr now(String type) {
+    Token keyword = in.next();
+    int at = keyword.start();
+    List<Integer> precision = type.equals("date") ? List.of() : new TypeParser(in).size();
+    Expr now = CallParser.builtIn(at, "now", List.of());
+    return new Expr.Special(
         at,
-        table,
-        excludes
-            ? in.enclosedList(() -> new Expr.Name(in.offset(), in.qualifiedName()))
-            : List.of());
+        keyword.value(),
+        List.of(new Expr.Cast(at, now, TypeParser.builtIn(type, precision), false)));
   }
 
-  private Expr word(int at) {
-    Token word = in.peek();
-    boolean isCall = in.peek(1).is("(");
-    if (word.is("NULL")
-        || word.is("TRUE")
-        || word.is("FALSE")
-        || (word.is("UNKNOWN") && in.isJdbc())) {
-      return new Expr.Literal(at, in.next());
-    }
-    if (in.take("SET", "(", "@")) {
-      var variable = new Expr.Verbatim(at, "@" + Token.quoted(in.label()));
-      in.expect(",");
-      var assignment =
-          new Expr.Extension(at, "SET(#, #)", List.of(variable, expressions.expression()));
-      in.expect(")");
-      return assignment;
-    }
-    if (in.take("DEFAULT")) {
-      return new Expr.Default(at);
-    }
-    if (in.take("CASE")) {
-      return choice(at);
-    }
-    if (in.take("CAST")) {
-      return in.enclosed(() -> cast(at, "AS"));
-    }
-    if (isCall && in.take("CONVERT")) {
-      return in.enclosed(() -> cast(at, ","));
-    }
-    if (isCall && (word.is("EXISTS") || word.is("UNIQUE") || word.is("ARRAY"))) {
-      return subquery(in.next().key());
-    }
-    if (in.take("UNIQUE", "NULLS")) {
-      return subquery("UNIQUE NULLS " + in.expectAny("DISTINCT", "NOT DISTINCT", "ALL DISTINCT"));
-    }
-    if (in.take("ARRAY")) {
-      return array();
-    }
-    if (isCall && in.take("ROW")) {
-      return new Expr.Row(at, in.enclosedList(expressions::expression));
-    }
-    if (word.isAny(KEYWORD_VALUES)
-        || (in.isJdbc() ? word.isAny(H2_KEYWORD_VALUES) : word.is("USER"))) {
-      return keyword(at);
-    }
-    String sequence = in.takeAny("NEXT VALUE FOR", "CURRENT VALUE FOR");
-    if (!sequence.isEmpty()) {
-      return new Expr.Extension(
-          at, "(" + sequence + " #)", List.of(new Expr.Name(at, in.qualifiedName())));
-    }
-    return isTypedLiteral() ? typedLiteral(at) : named(at, isCall);
-  }
-
-  private Expr named(int at, boolean isCall) {
-    List<String> name =
-        isCall && in.peek().isAny(RESERVED_FUNCTIONS) ? List.of(in.label()) : in.qualifiedName();
-    if (in.is("(")) {
-      Expr call = calls.call(at, name.getLast().toLowerCase(Locale.ROOT));
-      return name.size() > 1 && call instanceof Expr.Call plain
-          ? new Expr.Call(
-              at,
-              plain.name(),
-              plain.arguments(),
-              plain.layout(),
-              plain.clauses(),
-              List.copyOf(name.subList(0, name.size() - 1)))
-          : call;
-    }
-    in.columnOffsets.add(at);
-    return in.take(".", "*")
-        ? star(at, name)
-        : new Expr.Name(
-            at,
-            name,
-            in.peek(-1).is("USER"),
-            in.after("MERIDIAN_VARIABLE", () -> in.enclosed(this::variable)));
-  }
-
-  private Expr.Variable variable() {
-    boolean prefersColumns = in.expectAny("TRUE", "FALSE").equals("TRUE");
-    in.expect(",");
-    return new Expr.Variable(prefersColumns, expressions.expression());
-  }
-
-  private Expr keyword(int at) {
-    String name = in.next().key().toLowerCase(Locale.ROOT);
-    in.take("(", ")");
-    int start = in.index();
-    if (in.is("(")) {
-      in.enclosed(in::next);
-    }
-    return new Expr.Keyword(at, name, in.textSince(start));
+  private Expr keyword(String function) {
+    Token keyword = in.next();
+    int at = keyword.start();
+    return new Expr.Special(
+        at, keyword.value(), List.of(CallParser.builtIn(at, function, List.of())));
   }
 
   private boolean isTypedLiteral() {
-    int first = in.is("PG_CATALOG", ".") ? 2 : 0;
-    Token word = in.peek(first);
-    Token next =
-        word.isAny(SIZED_TYPES) && in.peek(first + 1).is("(")
-            ? in.afterGroup(first + 1)
-            : in.peek(first + 1);
-    return next.category() == Category.STRING
-        || next.category() == Category.BYTES
-        || (word.key().startsWith("TIME") && (next.is("WITH") || next.is("WITHOUT")))
-        || in.is("DOUBLE", "PRECISION")
-        || in.is("CHARACTER", "VARYING")
-        || (word.is("INTERVAL")
-            && (next.is("-") || next.is("+"))
-            && in.peek(2).category() == Category.STRING);
+    Token next = in.peek(1);
+    if (new TypeParser(in).isAtKeyword()
+        && (next.isAny(AFTER_TYPE) || (next.key().startsWith("WITH") && in.peek(2).is("TIME")))) {
+      return true;
+    }
+    int last = next.is(".") ? 2 : 0;
+    Token after = in.peek(last + 1).is("(") ? in.afterGroup(last + 1) : in.peek(last + 1);
+    return after.category() == Category.STRING;
   }
 
   private Expr typedLiteral(int at) {
-    // H2 accepts JDBC's escapes without their braces.
-    TypeName type =
-        switch (in.takeAny("D", "T", "TS")) {
-          case "D" -> new TypeName("date", "DATE", 0);
-          case "T" -> new TypeName("time", "TIME(6)", 0);
-          case "TS" -> new TypeName("timestamp", "TIMESTAMP", 0);
-          default -> TypeName.parse(in);
-        };
-    boolean isNegative = in.takeAny("-", "+").equals("-");
-    if (!in.is(Category.STRING) && !in.is(Category.BYTES)) {
-      throw in.expected("a string");
-    }
-    var text = new Expr.Literal(in.offset(), in.next());
-    if (type.name().equals("interval")) {
-      type = new TypeName("interval", "INTERVAL" + TypeName.fields(in), 0);
-    }
-    var literal = new Expr.Cast(at, text, type, true);
-    return isNegative ? new Expr.Prefix(at, "-", literal) : literal;
+    var types = new TypeParser(in);
+    boolean mayHaveFields = in.is("INTERVAL") && !in.peek(1).is("(");
+    TypeName type = types.element(true);
+    Expr text = constant(in.offset(), Category.STRING, in.string());
+    return new Expr.Cast(at, text, mayHaveFields ? types.intervalWithFields() : type, true);
   }
 
-  private Expr cast(int at, String separator) {
-    Expr operand = expressions.expression();
-    in.expect(separator);
-    TypeName type = TypeName.parse(in);
-    return in.take("FORMAT")
-        ? new Expr.Extension(
-            at,
-            "CAST(# AS # FORMAT #)",
-            List.of(operand, new Expr.Verbatim(at, type.sql()), expressions.expression()))
-        : new Expr.Cast(at, operand, type, false);
+  private Expr cast(int at) {
+    return in.enclosed(
+        () -> {
+          Expr operand = expressions.expression();
+          in.expect("AS");
+          return new Expr.Cast(at, operand, TypeName.parse(in), false);
+        });
   }
 
   private Expr array() {
     int at = in.offset();
     in.expect("[");
+    boolean isNested = in.is("[");
     List<Expr> elements =
         in.is("]")
             ? List.of()
-            : in.list(() -> in.is("[") ? in.nested(this::array) : expressions.expression());
+            : in.list(() -> isNested ? in.nested(this::array) : expressions.expression());
     in.expect("]");
     return new Expr.Array(at, elements);
   }
 
-  /// Reads a CASE. H2's `CASE a WHEN 1, 2` and `CASE a WHEN > 1` become searched ones.
   private Expr choice(int at) {
     Optional<Expr> operand =
         in.is("WHEN") ? Optional.empty() : Optional.of(expressions.expression());
-    var values = new ArrayList<Expr>();
-    var conditions = new ArrayList<Expr>();
+    var tests = new ArrayList<Expr>();
     var results = new ArrayList<Expr>();
-    boolean isSimple = operand.isPresent();
     in.expect("WHEN");
     do {
-      if (operand.isEmpty()) {
-        conditions.add(expressions.expression());
-      } else {
-        List<Expr> tests =
-            in.list(
-                () -> {
-                  if (expressions.isAtPredicate()) {
-                    return expressions.predicate(operand.get());
-                  }
-                  values.add(expressions.expression());
-                  return new Expr.Infix(at, "=", operand.get(), values.getLast());
-                });
-        conditions.add(new Expr.Logical(at, "OR", tests));
-        isSimple &= tests.size() == 1 && values.size() == conditions.size();
-      }
+      tests.add(expressions.expression());
       in.expect("THEN");
       results.add(expressions.expression());
     } while (in.take("WHEN"));
     Optional<Expr> otherwise = in.after("ELSE", expressions::expression);
     in.expect("END");
-    in.take("CASE");
-    return new Expr.Case(
-        at,
-        isSimple ? operand : Optional.empty(),
-        isSimple ? values : conditions,
-        results,
-        otherwise);
+    return new Expr.Case(at, operand, tests, results, otherwise);
   }
 }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Parses the statements and clauses that place data in tablespaces.
@@ -83,44 +82,6 @@ record PlacementParser(Tokens in) {
     return SqlError.unsupported(
         "this change of placement",
         "run ALTER TABLE name SET TABLESPACE or SET (replicated) alone, without IF EXISTS");
-  }
-
-  /// Reads an option of CREATE TABLE, and returns whether it was one of placement.
-  ///
-  /// @param key receives the name of the primary key, and then its columns. `pg_dump` adds
-  ///   constraints after the rows, which need this key to find their tablespaces
-  boolean option(UtilityBuilder out, List<String> key) {
-    if (in.take("TABLESPACE_COLUMN", "=")) {
-      out.act(new SchemaAction.PlaceRows(in.next().value()));
-    } else if (in.take(key.isEmpty() ? "PRIMARY_KEY" : "KEY_COLUMN", "=")) {
-      key.add(in.next().value());
-    } else if (!in.take("REPLICATED")) {
-      return false;
-    } else if (isOn()) {
-      out.act(new SchemaAction.Replicate());
-    }
-    return true;
-  }
-
-  /// Adds the primary key that [#option] has read, if any, to a table's elements.
-  static void addKey(UtilityBuilder out, List<String> key, int elementsEnd) {
-    if (!key.isEmpty()) {
-      String columns = key.stream().skip(1).map(Token::quoted).collect(Collectors.joining(", "));
-      int start = out.position();
-      out.add(() -> new Statement.Words(", CONSTRAINT"));
-      out.add(() -> new Statement.ObjectName(Statement.Role.NEW_CONSTRAINT, key.subList(0, 1)));
-      out.add(() -> new Statement.Words("PRIMARY KEY (" + columns + ")"));
-      out.moveBack(start, elementsEnd);
-    }
-  }
-
-  /// Reads a TABLESPACE clause, and returns whether one came next.
-  boolean clause(UtilityBuilder out) {
-    boolean isNext = out.omitAny("TABLESPACE");
-    if (isNext) {
-      out.omit(() -> out.act(new SchemaAction.InTablespace(in.name())));
-    }
-    return isNext;
   }
 
   private boolean isOn() {

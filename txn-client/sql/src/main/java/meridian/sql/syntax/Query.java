@@ -17,8 +17,7 @@ public sealed interface Query {
       Optional<Expr> where,
       List<List<Expr>> groupingSets,
       Optional<Expr> having,
-      Map<String, Expr.Window> windows,
-      Optional<Expr> qualify)
+      Map<String, Expr.Window> windows)
       implements Query {}
 
   /// VALUES.
@@ -59,7 +58,7 @@ public sealed interface Query {
     }
   }
 
-  /// The locking clause in H2's syntax, and the tables after its OF.
+  /// The locking clause with the strength FOR UPDATE, and the tables after its OF.
   record Lock(String sql, List<String> tables) {
     public static final Lock NONE = new Lock("", List.of());
 
@@ -68,6 +67,6 @@ public sealed interface Query {
     }
   }
 
-  /// LIMIT, FETCH or TOP.
-  record Limit(Expr count, boolean isPercent, boolean hasTies) {}
+  /// LIMIT or FETCH.
+  record Limit(Expr count, boolean hasTies) {}
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,7 +28,7 @@ final class QueryParser {
     this.in = in;
     this.statements = statements;
     this.expressions = new ExpressionParser(in, this);
-    this.tables = new FromParser(in, expressions, this, statements);
+    this.tables = new FromParser(in, expressions, this);
   }
 
   ExpressionParser expressions() {
@@ -104,15 +103,11 @@ final class QueryParser {
       return allOf(new From.Table(at, in.qualifiedName(), new From.Alias(Optional.empty())));
     }
     in.expect("SELECT");
-    Optional<Query.Limit> top = top();
-    Query select = select();
-    return top.isEmpty()
-        ? select
-        : new Query.Ordered(select, order(), Optional.empty(), top, Query.Lock.NONE);
+    return select();
   }
 
   static Query allOf(From table) {
-    var star = new Query.Item(new Expr.Star(table.at(), List.of(), List.of()), Optional.empty());
+    var star = new Query.Item(new Expr.Star(table.at(), List.of()), Optional.empty());
     return new Query.Select(
         false,
         List.of(),
@@ -121,34 +116,13 @@ final class QueryParser {
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        Map.of(),
-        Optional.empty());
+        Map.of());
   }
 
   Query values() {
     int at = in.offset();
     in.expect("VALUES");
-    return new Query.Values(
-        at,
-        in.list(
-            () ->
-                in.isExact()
-                    ? in.enclosed(() -> in.list(expressions::expression))
-                    : in.take("ROW") || (in.is("(") && !in.peek(1).is("SELECT"))
-                        ? in.enclosedList(expressions::expression)
-                        : List.of(expressions.expression())));
-  }
-
-  Optional<Query.Limit> top() {
-    Token count = in.peek(1);
-    return (count.category() == Category.NUMBER
-                || count.category() == Category.PARAMETER
-                || count.is("("))
-            && !in.isExact()
-            && in.take("TOP")
-        ? Optional.of(
-            new Query.Limit(expressions.operand(), in.take("PERCENT"), in.take("WITH", "TIES")))
-        : Optional.empty();
+    return new Query.Values(at, in.list(() -> in.enclosed(() -> in.list(expressions::expression))));
   }
 
   private Query select() {
@@ -156,10 +130,8 @@ final class QueryParser {
         in.take("DISTINCT", "ON") ? in.enclosed(() -> in.list(expressions::expression)) : List.of();
     boolean isDistinct = in.takeAny("DISTINCT", "ALL").equals("DISTINCT");
     boolean hasNoItems =
-        in.isAtEnd()
-            || in.peek().isAny(AFTER_ITEMS)
-            || (in.isExact() && in.peek().isAny(LATER_CLAUSES));
-    if (in.isExact() && hasNoItems && (isDistinct || !distinctOn.isEmpty())) {
+        in.isAtEnd() || in.peek().isAny(AFTER_ITEMS) || in.peek().isAny(LATER_CLAUSES);
+    if (hasNoItems && (isDistinct || !distinctOn.isEmpty())) {
       throw in.unexpected();
     }
     List<Query.Item> items = hasNoItems ? List.of() : items();
@@ -168,48 +140,32 @@ final class QueryParser {
     }
     List<From> from = tablesAfter("FROM");
     Optional<Expr> where = in.after("WHERE", expressions::expression);
-    if (in.isExact()) {
-      in.refuse("GROUP BY DISTINCT", "list each grouping set once");
-    }
+    in.refuse("GROUP BY DISTINCT", "list each grouping set once");
     List<List<Expr>> sets =
-        (in.isExact() && in.take("GROUP", "BY", "ALL")) || in.take("GROUP", "BY")
+        in.take("GROUP", "BY", "ALL") || in.take("GROUP", "BY")
             ? product(in.list(this::groupingSets))
             : List.of();
     Optional<Expr> having = in.after("HAVING", expressions::expression);
-    Map<String, Expr.Window> windows =
-        in.isExact() ? new LinkedHashMap<>() : new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    Map<String, Expr.Window> windows = new LinkedHashMap<>();
     for (boolean hasMore = in.take("WINDOW"); hasMore; hasMore = in.take(",")) {
       String name = in.name();
       in.expect("AS");
-      if (windows.put(name, expressions.window()) != null && in.isExact()) {
+      if (windows.put(name, expressions.window()) != null) {
         throw new SqlError("42P20", "window " + Token.quoted(name) + " is already defined");
       }
     }
-    return new Query.Select(
-        isDistinct,
-        distinctOn,
-        items,
-        from,
-        where,
-        sets,
-        having,
-        windows,
-        in.isExact() ? Optional.empty() : in.after("QUALIFY", expressions::expression));
+    return new Query.Select(isDistinct, distinctOn, items, from, where, sets, having, windows);
   }
 
   List<Query.Item> items() {
     return in.list(
         () ->
-            in.isExact() && in.is("*")
-                ? new Query.Item(
-                    new Expr.Star(in.next().start(), List.of(), List.of()), Optional.empty())
+            in.is("*")
+                ? new Query.Item(new Expr.Star(in.next().start(), List.of()), Optional.empty())
                 : new Query.Item(expressions.expression(), label()));
   }
 
   private Optional<String> label() {
-    if (!in.isExact()) {
-      return in.alias();
-    }
     return in.take("AS") || Keywords.isBareLabel(in.peek())
         ? Optional.of(in.label())
         : Optional.empty();
@@ -236,7 +192,7 @@ final class QueryParser {
   }
 
   private List<Expr> keys() {
-    if (in.isExact() && in.take("(", ")")) {
+    if (in.take("(", ")")) {
       return List.of();
     }
     boolean isList = in.is("(");
@@ -290,9 +246,6 @@ final class QueryParser {
     if (offset.isPresent()) {
       in.takeAny("ROWS", "ROW");
       limit = limit.or(this::limit);
-    } else if (limit.isPresent() && !in.isExact() && in.take(",")) {
-      offset = Optional.of(limit.get().count());
-      limit = Optional.of(new Query.Limit(expressions.expression(), false, false));
     }
     lock = lock.isEmpty() ? lock() : lock;
     if (in.index() == start) {
@@ -317,7 +270,7 @@ final class QueryParser {
     if (in.take("LIMIT")) {
       return in.take("ALL")
           ? Optional.empty()
-          : Optional.of(new Query.Limit(expressions.expression(), false, false));
+          : Optional.of(new Query.Limit(expressions.expression(), false));
     }
     if (!in.take("FETCH")) {
       return Optional.empty();
@@ -327,10 +280,8 @@ final class QueryParser {
         in.is("ROW") || in.is("ROWS")
             ? OperandParser.constant(in.offset(), Category.NUMBER, "1")
             : expressions.expression();
-    boolean isPercent = !in.isExact() && in.take("PERCENT");
     in.expectAny("ROWS", "ROW");
-    return Optional.of(
-        new Query.Limit(count, isPercent, !in.expectAny("ONLY", "WITH TIES").equals("ONLY")));
+    return Optional.of(new Query.Limit(count, !in.expectAny("ONLY", "WITH TIES").equals("ONLY")));
   }
 
   /// Reads the locking clauses. Every strength is FOR UPDATE.

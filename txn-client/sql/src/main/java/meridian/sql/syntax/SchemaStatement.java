@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// A schema change under [Profile#EXACT]. Its expressions and queries have been checked for their
-/// syntax, and are kept as texts, since texts are what the catalog stores.
+/// A schema change. Its expressions and queries have been checked for their syntax, and are kept as
+/// texts, since texts are what the catalog stores.
 public sealed interface SchemaStatement extends Statement {
   /// The kinds of objects that statements name.
   enum Kind {
@@ -50,7 +50,7 @@ public sealed interface SchemaStatement extends Statement {
       List<String> name,
       boolean ifNotExists,
       List<TableElement> elements,
-      List<SchemaAction.OnPlacement> placement)
+      List<PlacementClause> placement)
       implements SchemaStatement {}
 
   /// CREATE TABLE AS, or CREATE MATERIALIZED VIEW.
@@ -59,7 +59,7 @@ public sealed interface SchemaStatement extends Statement {
       List<String> name,
       boolean ifNotExists,
       List<String> columns,
-      List<SchemaAction.OnPlacement> placement,
+      List<PlacementClause> placement,
       String query,
       boolean hasData)
       implements SchemaStatement {}

@@ -6,13 +6,10 @@ import java.util.Set;
 ///
 /// @param value a name or a string without its quotes and escapes, the number of a parameter, or
 ///   else the text as written
-/// @param key a keyword in upper case, a sign or [#NATIONAL]; empty for all other tokens
+/// @param key a keyword in upper case, or a sign; empty for all other tokens
 /// @param start the offset of its first character
 /// @param end the offset after its last character
 public record Token(Category category, String value, String key, int start, int end) {
-  /// The key of PostgreSQL's `N'...'`, which is a CHAR.
-  static final String NATIONAL = "N'";
-
   /// The kinds of tokens.
   public enum Category {
     WORD,
@@ -37,7 +34,7 @@ public record Token(Category category, String value, String key, int start, int 
     return category == Category.WORD || category == Category.QUOTED;
   }
 
-  /// Returns the token in a notation that H2 and the [Lexer] both read.
+  /// Returns the token in a notation that the [Lexer] reads.
   public String sql() {
     return switch (category) {
       case QUOTED -> quoted(value);

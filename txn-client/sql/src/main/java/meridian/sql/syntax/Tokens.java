@@ -1,17 +1,15 @@
 package meridian.sql.syntax;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import meridian.sql.syntax.Token.Category;
 
 /// The tokens of a statement, and the position up to which the parsers have read them.
-public final class Tokens {
+public class Tokens {
   /// The deepest nesting of expressions and queries. Every later stage is recursive.
   static final int DEPTH_MAX = 500;
 
@@ -20,34 +18,19 @@ public final class Tokens {
 
   private static final int SHOWN_CHARS_MAX = 60;
 
-  /// The words that both H2 and PostgreSQL reserve.
-  private static final Set<String> RESERVED =
-      Token.words(
-          """
-      ALL AND ANY ARRAY AS CASE CAST CHECK CONSTRAINT CROSS DEFAULT DISTINCT ELSE END EXCEPT FALSE
-      FETCH FOR FOREIGN FROM FULL GROUP HAVING IN INNER INTERSECT IS JOIN LEFT LIKE LIMIT NATURAL NOT
-      NULL OFFSET ON OR ORDER PRIMARY RIGHT SELECT SOME TABLE TO TRUE UNION UNIQUE USING WHEN WHERE
-      WINDOW WITH
-      """);
-
-  private static final Set<String> CLAUSES = Token.words("SET VALUES INTO TABLESAMPLE");
   private static final Set<String> QUERIES = Token.words("SELECT WITH VALUES TABLE");
   private static final Set<String> AFTER_QUERY =
       Token.words(") UNION EXCEPT INTERSECT ORDER LIMIT OFFSET FETCH FOR");
 
   private final List<Token> all;
-  private final Profile profile;
 
   /// For each opening parenthesis, the index of the closing one, or else of the last token.
   private final int[] closing;
 
-  /// The indexes at which RETURNING starts a clause. Elsewhere it can be an alias.
-  private final BitSet returningClauses = new BitSet();
-
   /// The offsets of the column references that have been read.
   final Set<Integer> columnOffsets = new HashSet<>();
 
-  /// The offsets of the types that have been read under [Profile#EXACT], other than keywords.
+  /// The offsets of the types that have been read , other than keywords.
   final Set<Integer> typeOffsets = new HashSet<>();
 
   /// The statement's form, for syntax errors; empty if it is too long to show.
@@ -56,28 +39,20 @@ public final class Tokens {
   private int index;
   private int depth;
 
-  public Tokens(List<Token> all, Profile profile) {
+  public Tokens(List<Token> all) {
     this.all = all;
-    this.profile = profile;
+
     this.closing = new int[all.size()];
     var open = new ArrayList<Integer>();
     for (int i = 0; i < all.size(); i++) {
       if (all.get(i).is("(")) {
         closing[i] = all.size() - 1;
         open.add(i);
-        checkDepth(open.size());
+        checkDepth(open.size(), all.get(i));
       } else if (all.get(i).is(")") && !open.isEmpty()) {
         closing[open.removeLast()] = i;
       }
     }
-  }
-
-  boolean isJdbc() {
-    return profile == Profile.JDBC;
-  }
-
-  boolean isExact() {
-    return profile == Profile.EXACT;
   }
 
   public Token peek() {
@@ -174,11 +149,11 @@ public final class Tokens {
     return next().value();
   }
 
-  boolean isName() {
-    return isExact() ? Keywords.isColumnName(peek()) : peek().isName() && !peek().isAny(RESERVED);
+  public boolean isName() {
+    return Keywords.isColumnName(peek());
   }
 
-  String name() {
+  public String name() {
     if (!isName()) {
       throw expected("a name");
     }
@@ -224,31 +199,12 @@ public final class Tokens {
     return textSince(first);
   }
 
-  /// Reserves the word RETURNING in the change that comes next, except within its parentheses.
-  void reserveReturning() {
-    for (int i = index; i < all.size() && !all.get(i).is(")"); i = Math.max(i, closing[i]) + 1) {
-      returningClauses.set(i, all.get(i).is("RETURNING"));
-    }
-  }
-
-  Optional<String> alias() {
-    if (take("AS")) {
-      return Optional.of(isExact() ? name() : label());
-    }
-    if (isExact()) {
-      return isName() && !is("SET") ? Optional.of(name()) : Optional.empty();
-    }
-    return isName()
-            && !peek().isAny(CLAUSES)
-            && !returningClauses.get(index)
-            && !(isJdbc() && is("QUALIFY"))
-            && !is("USE", "INDEX")
-        ? Optional.of(name())
-        : Optional.empty();
+  public Optional<String> alias() {
+    return take("AS") || (isName() && !is("SET")) ? Optional.of(name()) : Optional.empty();
   }
 
   /// Reads a list of names in parentheses, if one comes next.
-  List<String> names() {
+  public List<String> names() {
     return is("(") ? enclosed(() -> list(this::name)) : List.of();
   }
 
@@ -264,7 +220,7 @@ public final class Tokens {
     return enclosed(() -> is(")") ? List.<T>of() : list(item));
   }
 
-  <T> T enclosed(Supplier<T> content) {
+  public <T> T enclosed(Supplier<T> content) {
     expect("(");
     T result = content.get();
     expect(")");
@@ -276,20 +232,20 @@ public final class Tokens {
   }
 
   public <T> T nested(Supplier<T> content) {
-    checkDepth(++depth);
+    checkDepth(++depth, peek());
     T result = content.get();
     depth--;
     return result;
   }
 
-  private void checkDepth(int levels) {
+  private static void checkDepth(int levels, Token at) {
     if (levels > DEPTH_MAX) {
       throw SqlError.tooComplex("nested too deeply, by more than " + DEPTH_MAX + " levels")
-          .at(offset());
+          .at(at.start());
     }
   }
 
-  void checkChain(int length) {
+  public void checkChain(int length) {
     if (length > CHAIN_MAX) {
       throw SqlError.tooComplex(
               "nested too deeply, with more than " + CHAIN_MAX + " operators in a row")
@@ -298,7 +254,7 @@ public final class Tokens {
   }
 
   /// Whether a query in parentheses comes next, as opposed to `((SELECT 1) + 2)` or a join.
-  boolean isSubquery() {
+  public boolean isSubquery() {
     if (!is("(")) {
       return false;
     }
@@ -312,7 +268,7 @@ public final class Tokens {
   }
 
   /// Returns the token after the parentheses that open at a later position.
-  Token afterGroup(int ahead) {
+  public Token afterGroup(int ahead) {
     return peek(closing[index + ahead] - index + 1);
   }
 
@@ -339,23 +295,14 @@ public final class Tokens {
       boolean isApart =
           i > first
               && (all.get(i - 1).end() < token.start()
-                  || (token.category() == Category.STRING
-                      && (!isExact() || all.get(i - 1).isName())));
+                  || (token.category() == Category.STRING && all.get(i - 1).isName()));
       text.append(isApart ? " " : "").append(token.sql());
     }
     return text.toString();
   }
 
-  boolean hasQuotedNameSince(int first) {
-    return IntStream.range(first, index)
-        .anyMatch(
-            i ->
-                all.get(i).category() == Category.QUOTED
-                    && (i == first || !all.get(i - 1).is(".")));
-  }
-
   SqlError unexpected() {
-    return new SqlError(isExact() ? "42601" : "42000", syntaxError()).at(offset());
+    return new SqlError("42601", syntaxError()).at(offset());
   }
 
   public SqlError expected(String what) {
@@ -365,8 +312,7 @@ public final class Tokens {
           "syntax error at character %d: expected %s; write %s"
               .formatted(offset() + 1, what, usage));
     }
-    return new SqlError(isExact() ? "42601" : "42001", syntaxError() + ": expected " + what)
-        .at(offset());
+    return new SqlError("42601", syntaxError() + ": expected " + what).at(offset());
   }
 
   private String syntaxError() {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import meridian.sql.syntax.Token.Category;
 
-/// Parses a type under [Profile#EXACT]. The standard's spellings become the names in `pg_type`.
+/// Parses a type. The standard's spellings become the names in `pg_type`.
 record TypeParser(Tokens in) {
   private static final Set<String> KEYWORDS =
       Token.words(
@@ -38,7 +38,7 @@ record TypeParser(Tokens in) {
       in.expect("]");
     }
     int dimensions = hasKeyword ? 1 : brackets;
-    return new TypeName(element.name(), "", dimensions, element.parts(), element.modifiers());
+    return new TypeName(element.parts(), element.modifiers(), dimensions);
   }
 
   /// Reads a type without array dimensions.
@@ -51,7 +51,7 @@ record TypeParser(Tokens in) {
       }
       in.typeOffsets.add(in.offset());
       List<String> parts = in.dottedLabels();
-      return new TypeName(parts.getLast(), "", 0, parts, modifiers());
+      return new TypeName(parts, modifiers(), 0);
     }
     String keyword = in.next().key();
     return switch (keyword) {
@@ -119,7 +119,7 @@ record TypeParser(Tokens in) {
   }
 
   static TypeName builtIn(String name, List<Integer> modifiers) {
-    return new TypeName(name, "", 0, List.of("pg_catalog", name), modifiers);
+    return new TypeName(List.of("pg_catalog", name), modifiers, 0);
   }
 
   /// Reads one unsigned number in parentheses, if it comes next.

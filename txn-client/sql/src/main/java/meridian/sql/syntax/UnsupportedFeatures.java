@@ -12,13 +12,6 @@ final class UnsupportedFeatures {
       PROCEDURE ROUTINE LANGUAGE RULE POLICY PUBLICATION SUBSCRIPTION TABLESPACE COLLATION
       STATISTICS SERVER OPERATOR CAST DATABASE AGGREGATE SYSTEM
       """);
-  private static final Set<String> SEARCH_TYPES = Token.words("tsvector tsquery regconfig");
-  private static final Set<String> SEARCH_FUNCTIONS =
-      Token.words(
-          """
-      to_tsvector to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery ts_rank ts_rank_cd
-      ts_headline setweight
-      """);
 
   private UnsupportedFeatures() {}
 
@@ -54,22 +47,5 @@ final class UnsupportedFeatures {
             "TABLESPACE")) {
       in.refuse(clause, MANUAL);
     }
-  }
-
-  static void checkType(String name, int at) {
-    if (SEARCH_TYPES.contains(name)) {
-      throw textSearch(name).at(at);
-    }
-  }
-
-  static void checkFunction(String name, int at) {
-    if (SEARCH_FUNCTIONS.contains(name)) {
-      throw textSearch(name).at(at);
-    }
-  }
-
-  private static SqlError textSearch(String name) {
-    return SqlError.unsupported(
-        "full-text search (" + name + ")", "use ILIKE or a regular expression");
   }
 }

@@ -12,7 +12,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 
 /// Makes scripts of schema changes and inserts. The names come from small pools, so that most
 /// statements meet existing objects, and many depend on each other.
@@ -74,7 +73,7 @@ final class DefinitionGenerator {
   }
 
   private static List<String> tokens(String sql) {
-    return Lexer.tokens(sql, Profile.EXACT).stream()
+    return Lexer.tokens(sql).stream()
         .map(token -> sql.substring(token.start(), token.end()))
         .filter(text -> !text.isEmpty())
         .toList();

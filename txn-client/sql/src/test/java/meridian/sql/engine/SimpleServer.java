@@ -16,11 +16,9 @@ import java.util.function.Supplier;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.session.Portal;
 import meridian.sql.engine.session.Session;
+import meridian.sql.engine.session.Source;
 import meridian.sql.engine.types.Field;
-import meridian.sql.syntax.Profile;
-import meridian.sql.syntax.Script;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.StatementText;
 
 /// Serves sessions through PostgreSQL's simple query protocol on loopback, one connection at a
 /// time, so that real clients can query the engine's catalogs.
@@ -92,11 +90,8 @@ final class SimpleServer implements AutoCloseable {
       for (ready(); in.read() == 'Q'; ready()) {
         String text = new String(payload(), StandardCharsets.UTF_8).replace("\0", "");
         try {
-          for (StatementText statement :
-              SqlError.unchecked(() -> Script.of(text, Profile.EXACT)).statements()) {
-            // The session refuses LOCK, which pg_dump sends. Nothing else runs meanwhile.
-            answer(
-                statement.verb().equals("LOCK") ? "SET LOCAL lock_timeout = 0" : statement.sql());
+          for (Source statement : Source.split(text)) {
+            answer(statement.text());
           }
         } catch (RuntimeException failed) {
           bytes.reset();

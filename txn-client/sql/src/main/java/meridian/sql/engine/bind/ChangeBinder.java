@@ -59,8 +59,6 @@ final class ChangeBinder {
       case Statement.Delete delete ->
           change.ofExisting(Event.DELETE, delete.using(), delete.where(), List.of());
       case Statement.Merge merge -> change.merge(merge);
-      case Statement.Replace _ ->
-          throw new IllegalArgumentException("not of the exact profile: " + written);
     };
   }
 

@@ -88,8 +88,6 @@ record FromBinder(Binder binder, Scope scope) {
         Item join = item(renamed.join(), lateral);
         yield named(new Result(join.rows(), join.columns()), "", renamed.alias());
       }
-      case From.Changed changed ->
-          throw new IllegalArgumentException("not of the exact profile: " + changed);
     };
   }
 

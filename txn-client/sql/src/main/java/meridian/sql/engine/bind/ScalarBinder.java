@@ -96,8 +96,6 @@ record ScalarBinder(Binder binder, Scope scope) {
           throw SqlState.SYNTAX_ERROR.error("DEFAULT is not allowed in this context");
       case Expr.Argument _ ->
           throw SqlState.SYNTAX_ERROR.error("only a function has such arguments");
-      case Expr.Ambiguous _, Expr.Subscript _, Expr.Keyword _, Expr.Extension _, Expr.Verbatim _ ->
-          throw new IllegalArgumentException("not of the exact profile: " + expression);
     };
   }
 

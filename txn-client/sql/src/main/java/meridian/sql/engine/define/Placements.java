@@ -9,13 +9,13 @@ import meridian.sql.catalog.Placement.ByColumn;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.engine.types.SqlState;
-import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.PlacementClause;
 import meridian.sql.syntax.SqlError;
 
 /// Chooses where a table is, and refuses a change whose result would not be where the statement
 /// says, or would take values out of their tablespace without saying so.
 record Placements(Draft draft) {
-  Placement ofNewTable(List<SchemaAction.OnPlacement> clauses, boolean isMaterializedView) {
+  Placement ofNewTable(List<PlacementClause> clauses, boolean isMaterializedView) {
     if (clauses.size() > 1) {
       throw SqlState.INVALID_TABLE_DEFINITION.error(
           "a table takes only one placement: omit the others");
@@ -23,13 +23,13 @@ record Placements(Draft draft) {
     var tablespaces = new Tablespaces(draft.stored());
     Placement placement =
         switch (clauses.isEmpty()
-            ? new SchemaAction.InTablespace(
+            ? new PlacementClause.InTablespace(
                 defaultTablespace().orElse(Definition.Tablespace.DEFAULT_NAME))
             : clauses.getFirst()) {
-          case SchemaAction.InTablespace(String name) ->
+          case PlacementClause.InTablespace(String name) ->
               Placement.Copies.in(tablespaces.number(name));
-          case SchemaAction.Replicate() -> tablespaces.replicated();
-          case SchemaAction.PlaceRows(String column) -> {
+          case PlacementClause.Replicate() -> tablespaces.replicated();
+          case PlacementClause.PlaceRows(String column) -> {
             draft.placingColumn = Optional.of(column);
             yield tablespaces.byColumn();
           }

@@ -16,7 +16,7 @@ import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.schema.StoredQuery;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
-import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.PlacementClause;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SchemaStatement.Kind;
 import meridian.sql.syntax.SqlError;
@@ -52,10 +52,7 @@ record Tables(Draft draft) {
   }
 
   private long empty(
-      QualifiedName name,
-      List<Field> fields,
-      Contents contents,
-      List<SchemaAction.OnPlacement> placement) {
+      QualifiedName name, List<Field> fields, Contents contents, List<PlacementClause> placement) {
     Naming.requireDistinctColumns(fields.stream().map(Field::name).toList());
     var columns = new ArrayList<ColumnDefinition>();
     fields.forEach(field -> columns.add(new Columns(draft).definition(field, columns.size())));

@@ -32,7 +32,6 @@ import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.upgrade.ColumnTrigger;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
@@ -182,7 +181,7 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
   /// Prints a default, in parentheses unless the grammar of a column accepts it without.
   static String initial(BoundCatalog catalog, String stored) {
     String text = catalog.printer().expression(stored);
-    var in = new Tokens(Lexer.tokens(text, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(text));
     for (; !in.isAtEnd(); in.skip()) {
       if (in.peek().isAny(BEYOND_DEFAULT)) {
         return "(" + text + ")";

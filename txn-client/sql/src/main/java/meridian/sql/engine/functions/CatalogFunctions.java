@@ -34,7 +34,6 @@ import meridian.sql.engine.types.SystemObjects.Kind;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Tokens;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +116,7 @@ final class CatalogFunctions {
             (context, oid) ->
                 SystemObjects.of(context)
                     .name(Kind.ROLE, oid, context)
-                    .map(quoted -> Identifiers.parts(quoted, Profile.EXACT).getFirst())
+                    .map(quoted -> Identifiers.parts(quoted).getFirst())
                     .orElse("unknown (OID=" + Integer.toUnsignedString(oid) + ")"));
     declareVisibility(rows, "table", Kind.RELATION);
     declareVisibility(rows, "type", Kind.TYPE);
@@ -178,7 +177,7 @@ final class CatalogFunctions {
   }
 
   private static String withoutParentheses(String expression) {
-    var in = new Tokens(Lexer.tokens(expression, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(expression));
     return in.skipGroup() && in.isAtEnd()
         ? expression.substring(1, expression.length() - 1)
         : expression;

@@ -20,7 +20,6 @@ import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.SystemObjects.Kind;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +130,7 @@ final class PrivilegeFunctions {
     return role instanceof Integer oid
         ? SystemObjects.of(context)
             .name(Kind.ROLE, oid, context)
-            .map(name -> Identifiers.parts(name, Profile.EXACT).getFirst())
+            .map(name -> Identifiers.parts(name).getFirst())
         : Optional.of((String) role);
   }
 

@@ -13,7 +13,6 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 
 /// Collects the tables that some SQL may use or change, also through functions, views, triggers and
@@ -75,7 +74,7 @@ final class Reach {
       }
       case ViewDefinition view when visited.add(view.number()) -> addStored(view.query());
       case Definition.Routine function when visited.add(function.number()) ->
-          addBody(Lexer.tokens(function.source().body(), Profile.EXACT));
+          addBody(Lexer.tokens(function.source().body()));
       default -> {}
     }
   }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 
 /// Finds out from its text which columns a BEFORE trigger's function leaves as they are. It errs on
@@ -23,7 +22,7 @@ final class TriggerResult {
 
   /// Whether the function may return a row with another value in a column.
   static boolean mayChange(String body, String column) {
-    List<Token> tokens = Lexer.tokens(body, Profile.EXACT);
+    List<Token> tokens = Lexer.tokens(body);
     return IntStream.range(0, tokens.size())
         .anyMatch(
             at -> {

@@ -14,7 +14,6 @@ import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 
 /// The functions, types, sequences and other relations that a table's definition and triggers use,
@@ -88,7 +87,7 @@ final class TableDependencies {
 
   /// Searches SQL as a user wrote it.
   private void searchSource(String sql) {
-    List<Token> tokens = Lexer.tokens(sql, Profile.EXACT);
+    List<Token> tokens = Lexer.tokens(sql);
     for (int at = 0; at < tokens.size(); at++) {
       if (tokens.get(at).isName() || tokens.get(at).category() == Token.Category.STRING) {
         for (Definition one : catalog.definitions().values()) {

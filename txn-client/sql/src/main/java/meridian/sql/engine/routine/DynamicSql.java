@@ -14,7 +14,6 @@ import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.Token;
@@ -59,7 +58,7 @@ record DynamicSql(Sql text, List<Sql> parameters) {
       List<Constant> arguments,
       Activation call,
       Function<StatementResult, T> reader) {
-    List<Token> tokens = Lexer.tokens(sql, Profile.EXACT);
+    List<Token> tokens = Lexer.tokens(sql);
     Source.refuseTransactionControl(tokens.getFirst());
     for (Token token : tokens) {
       if (token.category() != Token.Category.PARAMETER) {

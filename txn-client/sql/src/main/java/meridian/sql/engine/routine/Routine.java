@@ -24,7 +24,6 @@ import meridian.sql.engine.types.TriggerDepth;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +111,7 @@ public final class Routine {
   }
 
   private List<List<String>> calledNames() {
-    List<Token> tokens = Lexer.tokens(body, Profile.EXACT);
+    List<Token> tokens = Lexer.tokens(body);
     var names = new ArrayList<List<String>>();
     for (int i = 0; i + 1 < tokens.size(); i++) {
       if (tokens.get(i).isName() && tokens.get(i + 1).is("(")) {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Token.Category;
@@ -27,14 +26,14 @@ final class Source {
   Source(String body, Compilation unit) {
     this.body = body;
     this.unit = unit;
-    this.in = new Tokens(Lexer.tokens(body, Profile.EXACT), Profile.EXACT);
+    this.in = new Tokens(Lexer.tokens(body));
   }
 
   /// Splits a text at its semicolons, and drops empty statements.
   static List<String> statements(String text) {
     var statements = new ArrayList<String>();
     int start = -1;
-    for (Token token : Lexer.tokens(text, Profile.EXACT)) {
+    for (Token token : Lexer.tokens(text)) {
       if (!token.is(";") && token.category() != Category.END) {
         start = start < 0 ? token.start() : start;
       } else if (start >= 0) {

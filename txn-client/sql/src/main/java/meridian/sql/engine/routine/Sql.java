@@ -33,7 +33,6 @@ import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
@@ -65,13 +64,13 @@ final class Sql {
   Sql(String text, Names names, boolean yieldsToColumns) {
     this.text = text;
     this.statement = parse(text);
-    this.tokens = Lexer.tokens(text, Profile.EXACT);
+    this.tokens = Lexer.tokens(text);
     this.names = names;
     this.yieldsToColumns = yieldsToColumns;
   }
 
   static Statement parse(String text) {
-    StatementParser.Parsed parsed = StatementParser.parse(text, Profile.EXACT);
+    StatementParser.Parsed parsed = StatementParser.parse(text);
     if (parsed.asOf().isPresent()) {
       throw SqlError.unsupported("AS OF SYSTEM TIME in a routine", "use it in the calling query");
     }

@@ -18,7 +18,6 @@ import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,7 @@ final class SqlFunction {
     Signature signature = unit.signature;
     var statements = new ArrayList<Sql>();
     for (String text : Source.statements(body)) {
-      Source.refuseTransactionControl(Lexer.tokens(text, Profile.EXACT).getFirst());
+      Source.refuseTransactionControl(Lexer.tokens(text).getFirst());
       statements.add(unit.sql(text, names));
     }
     boolean hasResult = !signature.result().equals(VOID);

@@ -26,7 +26,6 @@ import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TypeName;
@@ -251,7 +250,7 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
 
   /// Finds a sequence by a name that is given as a text.
   Definition.Sequence sequence(String text) {
-    List<String> name = names.local(Identifiers.parts(text, Profile.EXACT));
+    List<String> name = names.local(Identifiers.parts(text));
     if (name.size() == 2 && !hasSchema(name.getFirst())) {
       throw SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name.getFirst());
     }

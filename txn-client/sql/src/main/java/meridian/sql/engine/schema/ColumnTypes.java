@@ -17,7 +17,6 @@ import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Tokens;
 import meridian.sql.syntax.TypeName;
@@ -105,7 +104,7 @@ public final class ColumnTypes {
   }
 
   public static TypeName parse(String text) {
-    var in = new Tokens(Lexer.tokens(text, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(text));
     TypeName type = TypeName.parse(in);
     in.expectEnd();
     return type;

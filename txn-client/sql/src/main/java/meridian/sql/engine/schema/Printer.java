@@ -20,7 +20,6 @@ import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
@@ -59,7 +58,7 @@ public record Printer(BoundCatalog catalog) {
 
   /// Removes the parentheses around a whole expression, unless they belong to a row or a subquery.
   private static String withoutParentheses(String expression) {
-    var in = new Tokens(Lexer.tokens(expression, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(expression));
     return in.skipGroup()
             && in.isAtEnd()
             && switch (StatementParser.expression(expression)) {

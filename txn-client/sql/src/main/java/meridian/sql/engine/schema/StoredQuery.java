@@ -11,7 +11,6 @@ import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
@@ -38,7 +37,7 @@ public record StoredQuery(Map<Long, List<Column>> relations, String sql) {
   }
 
   public static StoredQuery parse(String stored) {
-    var in = new Tokens(Lexer.tokens(stored, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(stored));
     var relations = new TreeMap<Long, List<Column>>();
     while (!in.take(";")) {
       relations.put(

@@ -17,7 +17,6 @@ import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Profile;
 
 /// Resolves the names in a stored text, where a user's object is found only by its number.
 ///
@@ -81,8 +80,7 @@ record StoredScope(BoundCatalog catalog, Map<Long, List<StoredQuery.Column>> rel
     var sequences =
         new SequenceFunctions(
             text ->
-                find(Identifiers.parts(text, Profile.EXACT)).orElse(null)
-                        instanceof Definition.Sequence sequence
+                find(Identifiers.parts(text)).orElse(null) instanceof Definition.Sequence sequence
                     ? sequence
                     : catalog.sequence(text));
     return Relation.concat(sequences.named(name), FormerFunctions.named(name));

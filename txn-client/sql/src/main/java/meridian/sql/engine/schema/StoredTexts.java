@@ -7,7 +7,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 
@@ -32,7 +31,7 @@ public final class StoredTexts {
   static OptionalLong number(TokenText text, int index) {
     Token token = text.get(index);
     if (text.isSequenceName(index) && token.value().startsWith("\"#")) {
-      return StoredSql.number(Identifiers.parts(token.value(), Profile.EXACT).getFirst());
+      return StoredSql.number(Identifiers.parts(token.value()).getFirst());
     }
     return token.category() == Token.Category.QUOTED
         ? StoredSql.number(token.value())

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 
 /// A text whose tokens can be replaced, while the rest stays as it is.
@@ -21,7 +20,7 @@ public final class TokenText {
 
   public TokenText(String text) {
     this.text = text;
-    this.tokens = Lexer.tokens(text, Profile.EXACT);
+    this.tokens = Lexer.tokens(text);
     tokens.forEach(token -> byOffset.put(token.start(), byOffset.size()));
   }
 

@@ -37,7 +37,7 @@ record Copy(CopyOptions options, ClientEncoding valueEncoding, ClientEncoding li
   /// Returns the query for COPY TO of a table.
   static Request.Data queryOf(From.Table table, List<Expr.Name> columns) {
     List<? extends Expr> values =
-        columns.isEmpty() ? List.of(new Expr.Star(table.at(), List.of(), List.of())) : columns;
+        columns.isEmpty() ? List.of(new Expr.Star(table.at(), List.of())) : columns;
     var select =
         new Query.Select(
             false,
@@ -47,8 +47,7 @@ record Copy(CopyOptions options, ClientEncoding valueEncoding, ClientEncoding li
             Optional.empty(),
             List.of(),
             Optional.empty(),
-            Map.of(),
-            Optional.empty());
+            Map.of());
     return new Request.Data(
         new StatementParser.Parsed(new Statement.Read(select), Optional.empty(), 0));
   }

@@ -7,7 +7,6 @@ import meridian.sql.engine.types.PseudoType;
 import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Tokens;
 import meridian.sql.syntax.TypeName;
@@ -37,7 +36,7 @@ final class DeclaredTypes {
                     SqlError.unsupported(
                         "a parameter of the type with oid " + Integer.toUnsignedString(oid),
                         "send it as text"));
-    TypeName written = TypeName.parse(new Tokens(Lexer.tokens(name, Profile.EXACT), Profile.EXACT));
+    TypeName written = TypeName.parse(new Tokens(Lexer.tokens(name)));
     return new Binder(context.catalog(), context, List.of()).type(written).type();
   }
 }

@@ -11,7 +11,6 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
@@ -35,7 +34,7 @@ final class RequestParser {
 
   private RequestParser(List<Token> tokens) {
     this.tokens = tokens;
-    this.in = new Tokens(tokens, Profile.EXACT);
+    this.in = new Tokens(tokens);
     this.settings = new SettingParser(in);
   }
 
@@ -44,7 +43,7 @@ final class RequestParser {
     if (reads.isPresent()) {
       return reads.get();
     }
-    var tokens = new ArrayList<>(Lexer.tokens(sql, Profile.EXACT));
+    var tokens = new ArrayList<>(Lexer.tokens(sql));
     while (tokens.size() > 1 && tokens.get(tokens.size() - 2).is(";")) {
       tokens.remove(tokens.size() - 2);
     }
@@ -119,7 +118,7 @@ final class RequestParser {
     List<Token> part =
         Relation.concat(
             tokens.subList(from, to), List.of(new Token(Token.Category.END, "", "", end, end)));
-    StatementParser.Parsed parsed = StatementParser.parse(part, Profile.EXACT);
+    StatementParser.Parsed parsed = StatementParser.parse(part);
     in.seek(to);
     if (parsed.statement() instanceof Statement.Read
         || parsed.statement() instanceof Statement.Change

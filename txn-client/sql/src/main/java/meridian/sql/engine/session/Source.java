@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
@@ -52,7 +51,7 @@ public record Source(String text, int charactersBefore, int tokens) {
     int copied = 0;
     List<Token> all;
     try {
-      all = Lexer.tokens(text, Profile.EXACT);
+      all = Lexer.tokens(text);
     } catch (SqlError invalid) {
       throw text.contains("\\'") ? escapedQuote() : invalid;
     }

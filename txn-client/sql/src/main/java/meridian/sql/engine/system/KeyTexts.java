@@ -13,7 +13,6 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 
@@ -62,7 +61,7 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
 
   /// An expression that is one call needs no parentheses in an index, and gives its key a name.
   static Optional<String> calledFunction(String text) {
-    var in = new Tokens(Lexer.tokens(text, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(text));
     Token first = in.next();
     return first.isName() && !first.is("NOT") && in.skipGroup() && in.isAtEnd()
         ? Optional.of(first.value())

@@ -9,7 +9,6 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.SystemObjects.Kind;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Tokens;
 import meridian.sql.syntax.TypeName;
@@ -50,7 +49,7 @@ record ObjectNames(Descriptions descriptions) {
       case TYPE -> findType(text);
       case SIGNATURE -> findSignature(text);
       case SCHEMA, ROLE -> {
-        List<String> name = Identifiers.parts(text, Profile.EXACT);
+        List<String> name = Identifiers.parts(text);
         if (name.size() != 1) {
           throw SqlState.INVALID_NAME.error("invalid name syntax");
         }
@@ -60,7 +59,7 @@ record ObjectNames(Descriptions descriptions) {
             .findFirst();
       }
       default -> {
-        List<String> name = Identifiers.parts(text, Profile.EXACT);
+        List<String> name = Identifiers.parts(text);
         List<Row> found = candidates(kind, name);
         if (kind == Kind.FUNCTION && found.size() > 1) {
           throw SqlState.AMBIGUOUS_FUNCTION.error("more than one function named \"%s\"", text);
@@ -94,7 +93,7 @@ record ObjectNames(Descriptions descriptions) {
   }
 
   private Optional<Integer> findType(String text) {
-    var in = new Tokens(Lexer.tokens(text, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(text));
     Optional<Integer> type = findType(TypeName.parse(in));
     in.expectEnd();
     return type;
@@ -112,7 +111,7 @@ record ObjectNames(Descriptions descriptions) {
   }
 
   private Optional<Integer> findSignature(String text) {
-    var in = new Tokens(Lexer.tokens(text, Profile.EXACT), Profile.EXACT);
+    var in = new Tokens(Lexer.tokens(text));
     List<String> name = in.dottedLabels();
     if (!in.is("(")) {
       throw SqlState.INVALID_TEXT_REPRESENTATION.error("expected a left parenthesis");

@@ -18,7 +18,6 @@ import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.Type;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
@@ -129,7 +128,7 @@ public final class SystemCatalog implements Catalog {
   }
 
   private static Query parse(String text) {
-    return ((Statement.Read) StatementParser.parse(text, Profile.EXACT).statement()).query();
+    return ((Statement.Read) StatementParser.parse(text).statement()).query();
   }
 
   @Override

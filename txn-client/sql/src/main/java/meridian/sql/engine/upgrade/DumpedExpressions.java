@@ -17,7 +17,7 @@ import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
-import meridian.sql.syntax.Expr;
+import meridian.sql.engine.upgrade.former.Expr;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;

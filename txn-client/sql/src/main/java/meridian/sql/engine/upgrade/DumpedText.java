@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.upgrade.former.FormerTokens;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 
@@ -19,7 +19,7 @@ import meridian.sql.syntax.Tokens;
 /// names, so names are folded as [FormerNames] does.
 record DumpedText(String sql, Tokens in) {
   static DumpedText of(String sql) {
-    return new DumpedText(sql, new Tokens(Lexer.tokens(sql, Profile.JDBC), Profile.JDBC));
+    return new DumpedText(sql, new FormerTokens(sql));
   }
 
   /// Reads the name of a column or a constraint.
@@ -115,6 +115,6 @@ record DumpedText(String sql, Tokens in) {
 
   /// Returns the value of a quoted token that is kept as written.
   static String unquoted(Token written) {
-    return Lexer.of(written.value(), Profile.JDBC).next().value();
+    return Lexer.ofFormer(written.value()).next().value();
   }
 }

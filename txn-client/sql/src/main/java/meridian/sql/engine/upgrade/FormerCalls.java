@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.RoutineCatalog;
-import meridian.sql.syntax.Expr;
+import meridian.sql.engine.upgrade.former.Expr;
 import meridian.sql.syntax.Token;
 
 /// Prints the calls of H2's dialect in PostgreSQL's, mostly by `calls.txt`.

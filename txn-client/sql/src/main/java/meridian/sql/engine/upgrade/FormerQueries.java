@@ -7,10 +7,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.QualifiedName;
-import meridian.sql.syntax.Expr;
-import meridian.sql.syntax.From;
-import meridian.sql.syntax.Query;
-import meridian.sql.syntax.Statement;
+import meridian.sql.engine.upgrade.former.Expr;
+import meridian.sql.engine.upgrade.former.From;
+import meridian.sql.engine.upgrade.former.Query;
 import meridian.sql.syntax.Token;
 
 /// Prints a query of H2's dialect in PostgreSQL's.
@@ -48,10 +47,11 @@ record FormerQueries(FormerText text) {
   }
 
   private String named(Query.Named named) {
-    if (named.body() instanceof Statement.Read(Query query)) {
-      return Token.quoted(named.name()) + names(named.columns()) + " AS (" + print(query) + ")";
-    }
-    throw FormerText.untranslatable(named.name());
+    return Token.quoted(named.name())
+        + names(named.columns())
+        + " AS ("
+        + print(named.body())
+        + ")";
   }
 
   private String ordered(Query.Ordered query) {
@@ -122,7 +122,6 @@ record FormerQueries(FormerText text) {
                   ? " subquery" + derived.at()
                   : alias(derived.alias()));
       case From.Functions functions -> function(functions);
-      case From.Changed changed -> throw FormerText.untranslatable(changed.version());
       case From.Join join ->
           from(join.left())
               + (join.isNatural() ? " NATURAL " : " ")

@@ -13,14 +13,12 @@ import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.time.IntervalType;
 import meridian.sql.engine.types.Field;
-import meridian.sql.syntax.Expr;
-import meridian.sql.syntax.Profile;
-import meridian.sql.syntax.Query;
+import meridian.sql.engine.upgrade.former.Expr;
+import meridian.sql.engine.upgrade.former.FormerParser;
+import meridian.sql.engine.upgrade.former.Query;
+import meridian.sql.engine.upgrade.former.TypeName;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Statement;
-import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
-import meridian.sql.syntax.TypeName;
 
 /// Prints an expression of H2's dialect as the closest one in PostgreSQL's.
 class FormerText {
@@ -32,11 +30,7 @@ class FormerText {
   }
 
   static Query query(String sql) {
-    if (StatementParser.parse(sql, Profile.JDBC).statement()
-        instanceof Statement.Read(Query query)) {
-      return query;
-    }
-    throw untranslatable(sql);
+    return FormerParser.query(sql);
   }
 
   static Expr expression(String sql) {
@@ -118,8 +112,7 @@ class FormerText {
       case Expr.Keyword keyword -> keyword.name() + keyword.precision();
       case Expr.Extension extension -> extension(extension);
       case Expr.Verbatim verbatim -> verbatim.text();
-      case Expr.Star _, Expr.Member _, Expr.Default _, Expr.Exact _ ->
-          throw untranslatable(expression);
+      case Expr.Star _, Expr.Member _, Expr.Default _ -> throw untranslatable(expression);
     };
   }
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.IntegerType;
-import meridian.sql.syntax.Expr;
+import meridian.sql.engine.upgrade.former.Expr;
 import meridian.sql.syntax.Token;
 
 /// Prints the operations on JSON for [KeptResults]. Whether a member exists, and what it contains,

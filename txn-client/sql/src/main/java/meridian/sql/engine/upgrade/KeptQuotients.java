@@ -10,7 +10,7 @@ import java.util.Optional;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.DomainType;
-import meridian.sql.syntax.Expr;
+import meridian.sql.engine.upgrade.former.Expr;
 import meridian.sql.syntax.Token;
 
 /// Prints divisions of decimal numbers for [KeptResults]. H2 took the digits of a quotient from the

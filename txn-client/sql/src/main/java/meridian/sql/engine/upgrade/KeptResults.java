@@ -26,7 +26,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.FloatType;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.Type;
-import meridian.sql.syntax.Expr;
+import meridian.sql.engine.upgrade.former.Expr;
 import meridian.sql.syntax.Token;
 
 /// Prints an expression of a table so that it has the results that H2 gave. It accepts only the

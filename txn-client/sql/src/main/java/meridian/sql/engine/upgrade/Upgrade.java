@@ -35,7 +35,7 @@ import meridian.sql.engine.schema.Signatures;
 import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
-import meridian.sql.syntax.Expr;
+import meridian.sql.engine.upgrade.former.Expr;
 import meridian.sql.syntax.SqlError;
 
 /// Translates the definitions of formats 1 to 4: their texts get the form of [StoredSql], and their

@@ -15,7 +15,6 @@ import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Signatures;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementParser;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,7 @@ class SchemaChangeTest {
     for (String sql : script.split(";\\s*", -1)) {
       SchemaChange change =
           SchemaChange.of(
-              StatementParser.parse(sql, Profile.EXACT).statement(),
+              StatementParser.parse(sql).statement(),
               catalog,
               new FixedContext(),
               (_, limit) -> rows > limit);

@@ -1,0 +1,99 @@
+package meridian.sql.engine.upgrade.former;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import meridian.sql.syntax.Token;
+
+/// Parses the items of a FROM clause.
+record FromParser(FormerTokens in, ExpressionParser expressions, QueryParser queries) {
+  private static final Set<String> JOINS = Token.words("JOIN INNER LEFT RIGHT FULL CROSS NATURAL");
+
+  From joined() {
+    From left = primary();
+    for (int length = 0; in.peek().isAny(JOINS); length++) {
+      in.checkChain(length);
+      left = join(left);
+    }
+    return left;
+  }
+
+  private From join(From left) {
+    int at = in.offset();
+    boolean isNatural = in.take("NATURAL");
+    String word = in.takeAny("INNER", "LEFT", "RIGHT", "FULL", "CROSS");
+    From.Side side =
+        word.isEmpty() || word.equals("CROSS") ? From.Side.INNER : From.Side.valueOf(word);
+    in.take("OUTER");
+    in.expect("JOIN");
+    if (isNatural || word.equals("CROSS")) {
+      return new From.Join(at, side, left, primary(), isNatural, List.of(), Optional.empty());
+    }
+    From right = in.nested(this::joined);
+    return in.take("USING")
+        ? new From.Join(
+            at, side, left, right, false, in.enclosed(() -> in.list(in::name)), Optional.empty())
+        : new From.Join(
+            at,
+            side,
+            left,
+            right,
+            false,
+            List.of(),
+            in.is("ON", "CONFLICT") ? Optional.empty() : in.after("ON", expressions::expression));
+  }
+
+  private From primary() {
+    int at = in.offset();
+    boolean isLateral =
+        (in.peek(1).is("(") || in.peek(2).is("(") || in.peek(2).is(".")) && in.take("LATERAL");
+    if (in.isSubquery()) {
+      return new From.Derived(at, in.enclosed(queries::query), isLateral, alias());
+    }
+    if (in.is("VALUES")) {
+      return new From.Derived(at, queries.values(), false, alias());
+    }
+    if (in.is("(")) {
+      From join = in.enclosed(this::joined);
+      From.Alias alias = alias();
+      return alias.name().isEmpty() ? join : new From.Renamed(at, join, alias);
+    }
+    boolean isList = in.take("ROWS", "FROM");
+    if (isList
+        || in.peek(in.peek(1).is(".") ? 3 : 1).is("(")
+        || in.is("CURRENT_SCHEMA")
+        || in.is("CURRENT_USER")) {
+      List<Expr> calls =
+          isList
+              ? in.enclosed(() -> in.list(expressions::operand))
+              : List.of(expressions.operand());
+      return new From.Functions(at, calls, in.take("WITH", "ORDINALITY"), alias());
+    }
+    return new From.Table(at, tableName(in), alias());
+  }
+
+  static List<String> tableName(FormerTokens in) {
+    return in.qualifiedName();
+  }
+
+  private From.Alias alias() {
+
+    Optional<String> name = in.alias();
+    var types = new ArrayList<TypeName>();
+    List<String> columns =
+        name.isEmpty() || !in.is("(")
+            ? List.of()
+            : in.enclosedList(
+                () -> {
+                  String column = in.name();
+                  if (in.isName()) {
+                    types.add(TypeName.parse(in));
+                  }
+                  return column;
+                });
+    in.refuse("USE INDEX", "leave the hint out; EXPLAIN shows the chosen index");
+
+    return new From.Alias(name, columns, types);
+  }
+}

@@ -1,0 +1,299 @@
+package meridian.sql.engine.upgrade.former;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Token.Category;
+
+/// Parses queries.
+final class QueryParser {
+  private static final int GROUPING_SETS_MAX = 4_096;
+  private static final Set<String> AFTER_ITEMS = Token.words("FROM WHERE ) UNION EXCEPT INTERSECT");
+
+  private final FormerTokens in;
+  private final ExpressionParser expressions;
+  private final FromParser tables;
+
+  QueryParser(FormerTokens in) {
+    this.in = in;
+
+    this.expressions = new ExpressionParser(in, this);
+    this.tables = new FromParser(in, expressions, this);
+  }
+
+  From table() {
+    return tables.joined();
+  }
+
+  List<From> tablesAfter(String keyword) {
+    return in.take(keyword) ? in.list(this::table) : List.of();
+  }
+
+  Query query() {
+    return in.nested(() -> query(with()));
+  }
+
+  Query query(List<Query.Named> with) {
+    Query body = ordered(union());
+    return with.isEmpty() ? body : new Query.With(with, body);
+  }
+
+  List<Query.Named> with() {
+    if (!in.take("WITH")) {
+      return List.of();
+    }
+    boolean mayRecurse = in.take("RECURSIVE");
+    return in.list(
+        () -> {
+          int at = in.offset();
+          String name = in.name();
+          List<String> columns = in.names();
+          in.expect("AS");
+          boolean isMaterialized =
+              in.takeAny("MATERIALIZED", "NOT MATERIALIZED").equals("MATERIALIZED");
+          Query body = in.enclosed(this::query);
+          return new Query.Named(at, name, columns, mayRecurse, isMaterialized, body);
+        });
+  }
+
+  private Query union() {
+    return chain(() -> chain(this::primary, "INTERSECT"), "UNION", "EXCEPT");
+  }
+
+  private Query chain(Supplier<Query> operand, String... operators) {
+    Query left = operand.get();
+    for (int length = 0; ; length++) {
+      in.checkChain(length);
+      int at = in.offset();
+      String operator = in.takeAny(operators);
+      if (operator.isEmpty()) {
+        return left;
+      }
+      left =
+          new Query.SetOperation(
+              at, operator, in.takeAny("ALL", "DISTINCT").equals("ALL"), left, operand.get());
+    }
+  }
+
+  private Query primary() {
+    int at = in.offset();
+    if (in.is("(")) {
+      return in.enclosed(this::query);
+    }
+    if (in.is("VALUES")) {
+      return values();
+    }
+    if (in.take("TABLE")) {
+      return allOf(new From.Table(at, in.qualifiedName(), new From.Alias(Optional.empty())));
+    }
+    in.expect("SELECT");
+    return select();
+  }
+
+  static Query allOf(From table) {
+    var star = new Query.Item(new Expr.Star(table.at(), List.of(), List.of()), Optional.empty());
+    return new Query.Select(
+        false,
+        List.of(),
+        List.of(star),
+        List.of(table),
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        Map.of(),
+        Optional.empty());
+  }
+
+  Query values() {
+    int at = in.offset();
+    in.expect("VALUES");
+    return new Query.Values(
+        at,
+        in.list(
+            () ->
+                in.take("ROW") || (in.is("(") && !in.peek(1).is("SELECT"))
+                    ? in.enclosedList(expressions::expression)
+                    : List.of(expressions.expression())));
+  }
+
+  private Query select() {
+    List<Expr> distinctOn =
+        in.take("DISTINCT", "ON") ? in.enclosed(() -> in.list(expressions::expression)) : List.of();
+    boolean isDistinct = in.takeAny("DISTINCT", "ALL").equals("DISTINCT");
+    boolean hasNoItems = in.isAtEnd() || in.peek().isAny(AFTER_ITEMS);
+    List<Query.Item> items = hasNoItems ? List.of() : items();
+    List<From> from = tablesAfter("FROM");
+    Optional<Expr> where = in.after("WHERE", expressions::expression);
+    List<List<Expr>> sets =
+        in.take("GROUP", "BY") ? product(in.list(this::groupingSets)) : List.of();
+    Optional<Expr> having = in.after("HAVING", expressions::expression);
+    Map<String, Expr.Window> windows = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    for (boolean hasMore = in.take("WINDOW"); hasMore; hasMore = in.take(",")) {
+      String name = in.name();
+      in.expect("AS");
+      windows.put(name, expressions.window());
+    }
+    return new Query.Select(
+        isDistinct,
+        distinctOn,
+        items,
+        from,
+        where,
+        sets,
+        having,
+        windows,
+        in.after("QUALIFY", expressions::expression));
+  }
+
+  List<Query.Item> items() {
+    return in.list(() -> new Query.Item(expressions.expression(), in.alias()));
+  }
+
+  /// Reads an item of GROUP BY, and returns the sets that it stands for.
+  private List<List<Expr>> groupingSets() {
+    if (in.take("GROUPING", "SETS")) {
+      return in.enclosed(() -> in.list(this::groupingSets)).stream().flatMap(List::stream).toList();
+    }
+    String kind = in.peek(1).is("(") ? in.takeAny("ROLLUP", "CUBE") : "";
+    if (kind.isEmpty()) {
+      return List.of(keys());
+    }
+    List<List<Expr>> units = in.enclosedList(this::keys);
+    checkSets(units.size());
+    return kind.equals("CUBE")
+        ? product(units.stream().map(unit -> List.of(unit, List.<Expr>of())).toList())
+        : IntStream.rangeClosed(0, units.size())
+            .mapToObj(
+                omitted ->
+                    units.stream().limit(units.size() - omitted).flatMap(List::stream).toList())
+            .toList();
+  }
+
+  private List<Expr> keys() {
+    boolean isList = in.is("(");
+    Expr key = expressions.expression();
+    return isList && key instanceof Expr.Row row ? row.fields() : List.of(key);
+  }
+
+  private List<List<Expr>> product(List<List<List<Expr>>> factors) {
+    in.checkChain(factors.size());
+    List<List<Expr>> sets = List.of(List.of());
+    for (List<List<Expr>> factor : factors) {
+      checkSets((long) sets.size() * factor.size());
+      sets =
+          sets.stream()
+              .flatMap(
+                  set ->
+                      factor.stream()
+                          .map(more -> Stream.concat(set.stream(), more.stream()).toList()))
+              .toList();
+    }
+    return sets;
+  }
+
+  private void checkSets(long count) {
+    if (count > GROUPING_SETS_MAX) {
+      throw SqlError.tooComplex("too large, with more than " + GROUPING_SETS_MAX + " grouping sets")
+          .at(in.offset());
+    }
+  }
+
+  List<Query.Order> order() {
+    return in.take("ORDER", "BY")
+        ? in.list(
+            () ->
+                new Query.Order(
+                    expressions.expression(),
+                    (in.takeAny("ASC", "DESC", "USING <", "USING >", "USING ~<~", "USING ~>~")
+                                .matches("DESC|USING ~?>~?")
+                            ? " DESC"
+                            : "")
+                        + (in.take("NULLS") ? " NULLS " + in.expectAny("FIRST", "LAST") : "")))
+        : List.of();
+  }
+
+  private Query ordered(Query body) {
+    int start = in.index();
+    List<Query.Order> order = order();
+    Query.Lock lock = lock();
+    Optional<Query.Limit> limit = limit();
+    Optional<Expr> offset = in.after("OFFSET", expressions::expression);
+    if (offset.isPresent()) {
+      in.takeAny("ROWS", "ROW");
+      limit = limit.or(this::limit);
+    } else if (limit.isPresent() && in.take(",")) {
+      offset = Optional.of(limit.get().count());
+      limit = Optional.of(new Query.Limit(expressions.expression(), false, false));
+    }
+    lock = lock.isEmpty() ? lock() : lock;
+    if (in.index() == start) {
+      return body;
+    }
+    // As in PostgreSQL, clauses after parentheses complete those within them.
+    if (body instanceof Query.Ordered inner
+        && (order.isEmpty() || inner.order().isEmpty())
+        && (offset.isEmpty() || inner.offset().isEmpty())
+        && (limit.isEmpty() || inner.limit().isEmpty())) {
+      return new Query.Ordered(
+          inner.body(),
+          order.isEmpty() ? inner.order() : order,
+          offset.or(inner::offset),
+          limit.or(inner::limit),
+          lock.isEmpty() ? inner.lock() : lock);
+    }
+    return new Query.Ordered(body, order, offset, limit, lock);
+  }
+
+  Optional<Query.Limit> limit() {
+    if (in.take("LIMIT")) {
+      return in.take("ALL")
+          ? Optional.empty()
+          : Optional.of(new Query.Limit(expressions.expression(), false, false));
+    }
+    if (!in.take("FETCH")) {
+      return Optional.empty();
+    }
+    in.expectAny("FIRST", "NEXT");
+    Expr count =
+        in.is("ROW") || in.is("ROWS")
+            ? OperandParser.constant(in.offset(), Category.NUMBER, "1")
+            : expressions.expression();
+    boolean isPercent = in.take("PERCENT");
+    in.expectAny("ROWS", "ROW");
+    return Optional.of(
+        new Query.Limit(count, isPercent, !in.expectAny("ONLY", "WITH TIES").equals("ONLY")));
+  }
+
+  /// Reads the locking clauses. Every strength is FOR UPDATE.
+  private Query.Lock lock() {
+    var tables = new ArrayList<String>();
+    boolean locksAll = false;
+    in.takeAny("FOR READ ONLY", "FOR FETCH ONLY");
+    String lock = "";
+    while (in.take("FOR")) {
+      in.expectAny("UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE");
+      if (in.take("OF")) {
+        tables.addAll(in.list(() -> in.qualifiedName().getLast()));
+      } else {
+        locksAll = true;
+      }
+      String clause =
+          " FOR UPDATE "
+              + (in.take("WAIT") ? "WAIT " + in.next().sql() : in.takeAny("NOWAIT", "SKIP LOCKED"));
+      if (!lock.isEmpty() && !lock.equals(clause)) {
+        throw SqlError.unsupported(
+            "locking clauses that wait differently", "give all the same NOWAIT or SKIP LOCKED");
+      }
+      lock = clause;
+    }
+    return new Query.Lock(lock, locksAll ? List.of() : tables);
+  }
+}
