@@ -1,5 +1,10 @@
 package meridian.sql.engine.released;
 
+import meridian.sql.engine.dump.Dump;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.Local;
+import java.sql.SQLException;
+import java.sql.Connection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -153,6 +158,24 @@ class UpgradeTest {
     assertEquals(List.of(), store.problems("j_fine"));
     client.each("delete from j_fine");
     assertEquals(List.of(), store.stored(store.catalog(), "j_fine"));
+  }
+
+  @Test
+  void aDumpOfUpgradedDefinitionsRestoresWithTheirResults() throws SQLException {
+    for (String prefix : Recorder.PREFIXES) {
+      assertEquals("ok", state("drop table X_odd cascade", prefix));
+    }
+    try (var copy = new Local(100);
+        Connection connection = copy.connect();
+        var restored = new Client(copy.database())) {
+      Local.each(connection, Dump.text(store.kv(), DatabaseId.DEFAULT));
+      for (String query : List.of("select * from j_names", "select * from p_v2 order by b", "update c_touched set note = 'new' returning changes")) {
+        assertEquals(client.rows(query), restored.rows(query));
+      }
+      // With PostgreSQL's lower, the stored İris would be the same name.
+      assertEquals("ok", restored.state("insert into p_login values (98, 'iris@mail.org')"));
+      assertEquals("23505", restored.state("insert into p_login values (99, 'ADA@mail.org')"));
+    }
   }
 
   private List<UpgradeReport.Finding> leftovers() {
