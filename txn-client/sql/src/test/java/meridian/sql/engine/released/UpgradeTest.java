@@ -1,15 +1,12 @@
 package meridian.sql.engine.released;
 
-import meridian.sql.engine.dump.Dump;
-import meridian.sql.catalog.DatabaseId;
-import meridian.sql.Local;
-import java.sql.SQLException;
-import java.sql.Connection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,12 +14,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.model.Value;
+import meridian.sql.Local;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.engine.Client;
+import meridian.sql.engine.dump.Dump;
 import meridian.sql.engine.upgrade.UpgradeReport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -163,13 +163,17 @@ class UpgradeTest {
   @Test
   void aDumpOfUpgradedDefinitionsRestoresWithTheirResults() throws SQLException {
     for (String prefix : Recorder.PREFIXES) {
-      assertEquals("ok", state("drop table X_odd cascade", prefix));
+      assertEquals("ok", state("drop table X_odd, X_fine cascade", prefix));
     }
     try (var copy = new Local(100);
         Connection connection = copy.connect();
         var restored = new Client(copy.database())) {
       Local.each(connection, Dump.text(store.kv(), DatabaseId.DEFAULT));
-      for (String query : List.of("select * from j_names", "select * from p_v2 order by b", "update c_touched set note = 'new' returning changes")) {
+      for (String query :
+          List.of(
+              "select * from j_names",
+              "select * from p_v2 order by b",
+              "update c_touched set note = 'new' returning changes")) {
         assertEquals(client.rows(query), restored.rows(query));
       }
       // With PostgreSQL's lower, the stored İris would be the same name.
