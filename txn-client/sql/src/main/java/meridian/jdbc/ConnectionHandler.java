@@ -24,10 +24,7 @@ final class ConnectionHandler implements Proxies.Handler {
   @Override
   public @Nullable Object invoke(Method method, Object[] given) throws SQLException {
     return switch (method.getName()) {
-      case "createStatement" -> statement(method, given, Optional.empty());
-      case "prepareCall" ->
-          throw new SQLFeatureNotSupportedException(
-              "there are no stored procedures: call a function with SELECT", "0A000");
+      case "createStatement", "prepareCall" -> statement(method, given, Optional.empty());
       case "prepareStatement" -> {
         Optional<NumberedParameters> numbered = NumberedParameters.of((String) given[0]);
         numbered.ifPresent(text -> given[0] = text.sql());

@@ -5,6 +5,7 @@ import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,9 @@ final class StatementHandler implements Proxies.Handler {
       return wrapped(execution.call(() -> Proxies.delegate(method, statement, given)));
     }
     return switch (name) {
+      case "registerOutParameter" ->
+          throw new SQLFeatureNotSupportedException(
+              "there are no OUT parameters: call the function with SELECT", "0A000");
       case "getConnection" -> connection.proxy;
       case "getQueryTimeout" -> timeoutSeconds;
       case "getGeneratedKeys" -> wrapped(generatedKeys());

@@ -11,12 +11,14 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.sql.BatchUpdateException;
+import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
+import java.sql.Types;
 import java.time.Instant;
 import java.util.List;
 import java.util.TimeZone;
@@ -184,6 +186,18 @@ class DriverAdditionsTest extends Cases {
       }
     } finally {
       TimeZone.setDefault(usual);
+    }
+  }
+
+  /// Liquibase sends some of its queries in this way.
+  @Test
+  void aCallableStatementRunsAQueryButHasNoOutParameters() throws SQLException {
+    try (CallableStatement call = c.prepareCall("select upper(?)")) {
+      call.setString(1, "a");
+      assertEquals(List.of("A"), Local.rows(call.executeQuery()));
+      var error =
+          assertThrows(SQLException.class, () -> call.registerOutParameter(1, Types.VARCHAR));
+      assertEquals("0A000", error.getSQLState());
     }
   }
 
