@@ -17,15 +17,21 @@ import org.junit.jupiter.api.Test;
 /// Keeps the manual's list of functions equal to the function table. Run it with
 /// `-Dmeridian.docs.update=true` to write the page.
 class FunctionListTest {
-  private static final Path PAGE = Path.of("../../docs/internals/sql-engine-functions.md");
+  private static final Path PAGE = Path.of("../../docs/sql/functions.md");
 
   private static final String INTRODUCTION =
       """
-      # Functions of the SQL engine
+      # SQL functions and operators
 
-      This page lists the functions and operators that [the SQL engine](sql-engine.md) implements, with the types of their
-      arguments as `pg_type` names them. PostgreSQL 15's manual describes them. Any other built-in function of PostgreSQL is refused
-      with 0A000, except for `lastval`, which the catalog supplies.
+      This page lists the built-in functions and operators, with the types of their arguments as `pg_type` names them. They work as
+      [PostgreSQL 15's manual](https://www.postgresql.org/docs/15/functions.html) describes, in queries and in definitions alike. Any other
+      built-in function of PostgreSQL is refused with 0A000.
+
+      The list leaves out casts, `lastval`, and the forms that have their own syntax, such as `CASE`, `COALESCE`, `GREATEST` and
+      `CURRENT_DATE`. `LIKE` and `ILIKE` are the operators `~~` and `~~*`. Through JDBC, write the operator `?` as `??`.
+
+      A few functions exist only in Meridian. `meridian_home` returns the session's [home tablespace](regions.md). With `meridian_note` and
+      `meridian_set_note`, tools such as the shell's import record their progress.
 
       `FunctionListTest` generates this page from the function table when it runs with `-Dmeridian.docs.update=true`.
       """;

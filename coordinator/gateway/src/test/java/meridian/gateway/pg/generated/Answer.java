@@ -19,6 +19,9 @@ sealed interface Answer {
 
   /// @param types the OID of each column's type
   record Rows(List<Integer> types, List<List<String>> cells) implements Answer {
+    /// The numbers of the types that a user creates differ between databases.
+    private static final int FIRST_USER_OID = 16_384;
+
     private static final String NULL = "∅";
 
     /// A number, or a string that must be skipped.
@@ -59,7 +62,8 @@ sealed interface Answer {
     private static Rows read(ResultSet result) throws SQLException {
       var types = new ArrayList<Integer>();
       for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
-        types.add(result.unwrap(PgResultSet.class).getColumnOID(i));
+        int oid = result.unwrap(PgResultSet.class).getColumnOID(i);
+        types.add(oid < FIRST_USER_OID ? oid : FIRST_USER_OID);
       }
       var cells = new ArrayList<List<String>>();
       while (result.next()) {

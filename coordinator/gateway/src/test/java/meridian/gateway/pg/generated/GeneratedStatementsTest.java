@@ -148,16 +148,11 @@ class GeneratedStatementsTest {
   private static String dumped(Local store, boolean isView) {
     String statement =
         Stream.of(Dump.text(store.database(), DatabaseId.DEFAULT).split(";\n", -1))
-            .filter(
-                one ->
-                    one.startsWith(isView ? "CREATE VIEW" : "ALTER TABLE t ADD CONSTRAINT k")
-                        || (!isView
-                            && one.startsWith("CREATE TABLE t(")
-                            && one.contains("CONSTRAINT k ")))
+            .filter(one -> one.contains(isView ? "CREATE VIEW" : "CONSTRAINT k "))
             .findFirst()
             .orElseThrow();
     return statement.replaceFirst(
-        "(?s)^CREATE TABLE.*?(CONSTRAINT k .*)\n\\)", "ALTER TABLE t ADD $1");
+        "(?s)^.*CREATE TABLE.*?(CONSTRAINT k .*)\n\\)", "ALTER TABLE t ADD $1");
   }
 
   private String value(int seed) {
