@@ -231,10 +231,10 @@ class SchemaObjectsTest extends Cases {
     run("create sequence s");
     try (Connection other = local.connect()) {
       assertEquals("1", Local.rows(other, "select nextval('s')"));
-      gives("8", "select last_value from s");
+      gives("16", "select last_value from s");
       run("alter sequence s increment by 5");
-      // The session had reserved 1 to 8.
-      assertEquals("16 21", Local.rows(other, "select nextval('s'), nextval('s')"));
+      // The session had reserved 1 to 16.
+      assertEquals("21 26", Local.rows(other, "select nextval('s'), nextval('s')"));
     }
   }
 

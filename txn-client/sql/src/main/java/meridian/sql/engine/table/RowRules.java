@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The compiled expressions of a table, which complete and check its rows.
 public final class RowRules {
-  /// Times of this precision would lose digits when their rows and keys are written again.
-  private static final Pattern NANOSECONDS = Pattern.compile("TIME(STAMP)?\\([7-9]\\).*");
-
   /// An index with compiled keys. Without a condition, every row has an entry.
   record Keys(List<Field> fields, Evaluator[] values, Optional<Evaluator> condition) {}
 
@@ -49,14 +46,6 @@ public final class RowRules {
   private final Map<String, Evaluator> triggerConditions = new HashMap<>();
 
   RowRules(TableDescription table) {
-    for (ColumnDefinition column : table.definition().columns()) {
-      if (NANOSECONDS.matcher(column.type()).matches()) {
-        throw SqlError.unsupported(
-            "changing table %s, whose column %s is more precise than microseconds,"
-                .formatted(table.name(), column.name()),
-            "copy its rows to a new table");
-      }
-    }
     this.table = table;
     this.rules = table.rules().get();
     this.notValid =
