@@ -41,4 +41,10 @@ class AlterActionsTest extends Cases {
     gives("1 3 2", "select * from t");
     fails("0A000", "twice", "alter table t alter \"a\" type text, alter a type int");
   }
+
+  @Test
+  void aReplacedColumnMustPassTheCheckOfItsPredecessor() throws SQLException {
+    run("alter table t add check (a > 0)");
+    fails("23514", "t_a_check", "alter table t drop a, add a int default 0 check (a > 0)");
+  }
 }

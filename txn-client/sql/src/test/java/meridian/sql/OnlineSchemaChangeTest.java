@@ -944,4 +944,21 @@ class OnlineSchemaChangeTest {
     }
     assertEquals(52, stored().all(TableDefinition.class).size());
   }
+
+  @Test
+  void blocksThatCreateUnrelatedTablesBothCommit() throws SQLException {
+    each(c, "begin", "create table a(id serial primary key)", "insert into a default values");
+    each(other, "begin", "create table b(id serial primary key)", "insert into b default values");
+    each(c, "commit");
+    each(other, "commit");
+    assertEquals("1 1", rows(c, "select * from a, b"));
+  }
+
+  @Test
+  void truncateDoesNotConflictWithChangesOfOtherTables() throws SQLException {
+    each(c, "set meridian.replay = off", "begin", "truncate p", "insert into p values (7)");
+    each(other, "create table unrelated(id int)");
+    each(c, "commit");
+    assertEquals("7", rows(other, "select * from p"));
+  }
 }

@@ -99,22 +99,22 @@ public record Catalog(
     return definitions.values().stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  /// Returns the table, view or sequence with a name. Only if none has exactly that name is its case
-/// ignored, as it was in formats 1 to 4.
-public Optional<Definition.Named> named(String name) {
- Optional<Definition.Named> similar = Optional.empty();
- for (Definition one : definitions.values()) {
-  if (one instanceof Definition.Named named && named.name().equalsIgnoreCase(name)) {
-   if (named.name().equals(name)) {
-    return Optional.of(named);
-   }
-   similar = similar.or(() -> Optional.of(named));
+  /// Returns the table, view or sequence with a name. Only if none has exactly that name is its
+  /// case ignored, as it was in formats 1 to 4.
+  public Optional<Definition.Named> named(String name) {
+    Optional<Definition.Named> similar = Optional.empty();
+    for (Definition one : definitions.values()) {
+      if (one instanceof Definition.Named named && named.name().equalsIgnoreCase(name)) {
+        if (named.name().equals(name)) {
+          return Optional.of(named);
+        }
+        similar = similar.or(() -> Optional.of(named));
+      }
+    }
+    return similar;
   }
- }
- return similar;
-}
 
-/// Returns the definition with a number.
+  /// Returns the definition with a number.
   ///
   /// @throws IllegalArgumentException if there is none, which means that the store is corrupt
   public Definition get(long number) {

@@ -32,7 +32,7 @@ class DefinitionJudgeTest {
   private final List<String> refusals = new ArrayList<>();
   private int statements;
   private int successes;
-private int scripts;
+  private int scripts;
   private Oracle oracle;
 
   static List<String> lines(String resource) {
@@ -63,9 +63,9 @@ private int scripts;
   void writtenScriptsGiveTheAnswersOfPostgres() {
     reset();
     for (String line : lines("scripts.sql")) {
- judge(List.of(line.split("; ", -1)), List.of());
- judge(List.of(line.split("; ", -1)), List.of());
-}
+      judge(List.of(line.split("; ", -1)), List.of());
+      judge(List.of(line.split("; ", -1)), List.of());
+    }
     assertEquals(
         "", String.join("\n", Stream.concat(differences.stream(), refusals.stream()).toList()));
   }
@@ -118,8 +118,9 @@ private int scripts;
     try (var store = new Local(100);
         var session = new Client(store.database())) {
       // Every other script changes its tables in stages.
-session.session.steps().setRows(scripts++ % 2 == 0 ? 1 : 5_000);
-for (String sql : script) { statements++;
+      session.session.steps().setRows(scripts++ % 2 == 0 ? 1 : 5_000);
+      for (String sql : script) {
+        statements++;
         Outcome actual = session.outcome(sql);
         if (actual.isRefusal()) {
           refusals.add(sql + " → " + actual);
@@ -133,13 +134,21 @@ for (String sql : script) { statements++;
           done.add(sql);
           if (!watched.stream()
               .map(name -> "SELECT * FROM " + name)
-              .allMatch(query -> agrees(query, session.outcome(query), done))) { return; } } }
-for (String table : session.rows("SELECT oid::regclass FROM pg_class WHERE relkind = 'r' AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema')").split(";", -1)) {
- if (!table.isEmpty() && done.stream().noneMatch(sql -> sql.contains("NOT VALID"))) {
-  String found = session.rows("CHECK TABLE " + table);
-  assertTrue(found.endsWith("all well"), () -> found + " after " + String.join("; ", done));
- }
-}
+              .allMatch(query -> agrees(query, session.outcome(query), done))) {
+            return;
+          }
+        }
+      }
+      for (String table :
+          session
+              .rows(
+                  "SELECT oid::regclass FROM pg_class WHERE relkind = 'r' AND relnamespace::regnamespace::text NOT IN ('pg_catalog', 'information_schema')")
+              .split(";", -1)) {
+        if (!table.isEmpty() && done.stream().noneMatch(sql -> sql.contains("NOT VALID"))) {
+          String found = session.rows("CHECK TABLE " + table);
+          assertTrue(found.endsWith("all well"), () -> found + " after " + String.join("; ", done));
+        }
+      }
     } catch (RuntimeException defect) {
       throw new AssertionError("after " + String.join("; ", done), defect);
     }

@@ -160,7 +160,11 @@ record Completion(Draft draft) {
     // A sequence's new number changes the texts that name it, which at worst checks them again.
     boolean hasNewCheck =
         table.constraints(ConstraintDefinition.Check.class).stream()
-            .anyMatch(check -> Guards.needsProof(check) && !Guards.holds(old, check.expression()));
+            .anyMatch(
+                check ->
+                    Guards.needsProof(check)
+                        && (!Guards.holds(old, check.expression())
+                            || readsNewColumn(old, table, check)));
     boolean hasNewNotNull =
         table.columns().stream()
             .anyMatch(
@@ -172,6 +176,14 @@ record Completion(Draft draft) {
     if (hasNewCheck || hasNewNotNull) {
       draft.work.add(new RowWork.CheckRows(number));
     }
+  }
+
+  /// A statement can drop a column, and add another with its name and its check.
+  private static boolean readsNewColumn(
+      TableDefinition old, TableDefinition table, ConstraintDefinition check) {
+    return table.columns().stream()
+        .anyMatch(
+            column -> column.place() >= old.placesUsed() && Dependencies.reads(check, column));
   }
 
   private boolean isComputed(long table, List<Integer> places) {

@@ -26,12 +26,11 @@ record TableSizes(Definer definer, Definer.Step step, int rowsMax, boolean mayRe
   @Override
   public boolean isTooLargeToClear(TableDefinition table) {
     int keysPerRow = table.indexNumbers().size() * (1 + table.keys().mirrors().size());
+    int rows = (int) Math.min(Limits.TXN_KEYS_MAX, (long) CLEARED_STEPS * rowsMax / keysPerRow);
     return mayRenumber
-        && exceeds(
-            table,
-            definer.isInTransaction()
-                ? (int) Math.min(Limits.TXN_KEYS_MAX, (long) CLEARED_STEPS * rowsMax / keysPerRow)
-                : rowsMax);
+        && (definer.isInTransaction()
+            ? exceeds(step.transaction(), table, rows, Limits.TXN_READ_BYTES_MAX / 2)
+            : isLarge(table));
   }
 
   /// The answer only chooses between two correct ways. So it is read outside the step if possible,
@@ -39,11 +38,14 @@ record TableSizes(Definer definer, Definer.Step step, int rowsMax, boolean mayRe
   @Override
   public boolean exceeds(TableDefinition table, int rows) {
     return definer.isInTransaction()
-        ? exceeds(step.transaction(), table, rows)
-        : definer.database().<Boolean>reading(ReadOptions.SESSION, tx -> exceeds(tx, table, rows));
+        ? exceeds(step.transaction(), table, rows, Steps.BYTES)
+        : definer
+            .database()
+            .<Boolean>reading(ReadOptions.SESSION, tx -> exceeds(tx, table, rows, Steps.BYTES));
   }
 
-  private static boolean exceeds(ReadTransaction tx, TableDefinition table, int limit) {
+  private static boolean exceeds(
+      ReadTransaction tx, TableDefinition table, int limit, long bytesMax) {
     long rows = 0;
     long bytes = 0;
     for (KeyRange part : table.keys().rows()) {
@@ -51,7 +53,7 @@ record TableSizes(Definer definer, Definer.Step step, int rowsMax, boolean mayRe
           tx.scan(part).limit((int) Math.min(Integer.MAX_VALUE, limit + 1L - rows)).pages()) {
         rows += page.size();
         bytes += page.stream().mapToLong(row -> row.value().size()).sum();
-        if (rows > limit || bytes > Steps.BYTES) {
+        if (rows > limit || bytes > bytesMax) {
           return true;
         }
       }

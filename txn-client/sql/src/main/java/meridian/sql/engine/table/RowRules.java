@@ -10,10 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
@@ -27,7 +25,6 @@ import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
-import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// The compiled expressions of a table, which complete and check its rows.
