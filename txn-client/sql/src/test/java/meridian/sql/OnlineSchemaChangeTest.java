@@ -361,7 +361,17 @@ class OnlineSchemaChangeTest {
     assertEquals("42804", state(c, "alter table t add foreign key(d) references p"));
   }
 
-  /// An update of the row's key does not check its foreign key.
+  @Test
+void aValidationLooksUpTheParentsOfAPageTogether() throws SQLException {
+ each(c, "create table many(id int primary key)", "insert into many select generate_series(1, 2000)", "create table child(id int primary key)", "insert into child table many");
+ c.unwrap(Session.class).steps().setRows(500);
+ local.resetRequests();
+ each(c, "alter table child add foreign key (id) references many");
+ // The store returns three rows at a time.
+ assertTrue(Integer.parseInt(local.requests().replaceFirst(" .*", "")) < 1_500, local.requests());
+}
+
+/// An update of the row's key does not check its foreign key.
   @Test
   void aRowCannotMoveBehindAValidation() throws SQLException {
     each(c, "create index on t(p)", "update t set p = 9 where id = 20");
@@ -946,13 +956,14 @@ class OnlineSchemaChangeTest {
   }
 
   @Test
-  void blocksThatCreateUnrelatedTablesBothCommit() throws SQLException {
+  void ofTwoBlocksThatChangeDefinitionsTheLaterLearnsWhyItFails() throws SQLException {
     each(c, "begin", "create table a(id serial primary key)", "insert into a default values");
     each(other, "begin", "create table b(id serial primary key)", "insert into b default values");
     each(c, "commit");
-    each(other, "commit");
-    assertEquals("1 1", rows(c, "select * from a, b"));
-  }
+    var conflict = assertThrows(SQLException.class, () -> each(other, "commit"));
+assertEquals("40001", conflict.getSQLState());
+assertTrue(conflict.getMessage().contains("changed a definition"), conflict.getMessage());
+}
 
   @Test
   void truncateDoesNotConflictWithChangesOfOtherTables() throws SQLException {

@@ -133,18 +133,6 @@ public record Catalog(
     return named(name).flatMap(found -> table(found.number()));
   }
 
-  /// Returns the table that owns the named index, ignoring case.
-  public Optional<TableDefinition> tableWithIndex(String name) {
-    return all(TableDefinition.class).stream()
-        .filter(table -> table.indexNamed(name).isPresent())
-        .findFirst();
-  }
-
-  /// Whether a table, view, sequence or index has a name.
-  public boolean hasRelation(String name) {
-    return named(name).isPresent() || tableWithIndex(name).isPresent();
-  }
-
   public <T extends Definition.Auxiliary> Optional<T> find(Class<T> kind, String name) {
     for (Definition one :
         definitions.values()) { // avoids a stream: this runs for each value of an enum
@@ -435,18 +423,6 @@ public record Catalog(
     return all(TableDefinition.class).stream().filter(test).map(TableDefinition::number).toList();
   }
 
-  /// Returns the views that a view reads. Its dependency list omits views inside a FROM subquery or
-  /// a WITH query, so its text is searched too; H2 has quoted and qualified every name there.
-  public List<ViewDefinition> viewsReadBy(ViewDefinition view) {
-    return all(ViewDefinition.class).stream()
-        .filter(
-            other ->
-                view.tables().contains(other.number())
-                    || view.query()
-                        .contains("\"main\".\"" + other.name().replace("\"", "\"\"") + '"'))
-        .toList();
-  }
-
   /// Returns a copy without the given definitions.
   public Catalog without(Collection<Long> numbers) {
     var left = new TreeMap<>(definitions);
@@ -526,34 +502,5 @@ public record Catalog(
       }
     }
     CatalogIndex.write(tx, before, this);
-  }
-
-  /// Returns the part of this catalog that a change may have made impossible to load: the changed
-  /// tables and their children, without the foreign keys to other tables. If any expression reads a
-  /// table, it returns everything.
-  public Catalog affectedSince(Catalog before) {
-    List<TableDefinition> tables = all(TableDefinition.class);
-    if (tables.stream().anyMatch(TableDefinition::readsTables)
-        || !all(ViewDefinition.class).equals(before.all(ViewDefinition.class))) {
-      return this;
-    }
-    Predicate<Long> hasChanged = number -> !table(number).equals(before.table(number));
-    // A parent gets a new stamp whenever one child changes, which cannot affect the others.
-    Predicate<Long> isRedefined =
-        hasChanged.and(
-            number ->
-                !table(number)
-                    .map(one -> one.stamped(0))
-                    .equals(before.table(number).map(one -> one.stamped(0))));
-    Predicate<ConstraintDefinition> isKept =
-        one ->
-            !(one instanceof ConstraintDefinition.ForeignKey key) || hasChanged.test(key.parent());
-    var part = new ArrayList<Definition.Named>(all(Definition.Sequence.class));
-    for (TableDefinition table : tables) {
-      if (hasChanged.test(table.number()) || table.parents().stream().anyMatch(isRedefined)) {
-        part.add(table.keepConstraints(isKept));
-      }
-    }
-    return withRelations(part, numberLast);
   }
 }

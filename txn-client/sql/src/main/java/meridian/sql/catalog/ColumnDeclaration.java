@@ -3,7 +3,7 @@ package meridian.sql.catalog;
 import java.util.List;
 import java.util.Optional;
 
-/// What the user has declared about a column, beyond what H2 keeps.
+/// What the user has declared about a column, beyond its encoding.
 ///
 /// @param type the type as written through a gateway, such as `varchar` or `bigserial`; `[]` if a
 ///   query gives an array of enums; for a domain, its base type; always `inet` or `cidr` for these;

@@ -37,10 +37,6 @@ public record ColumnDefinition(
         name, place, type, isNullable, other, onUpdate, comment, added, declared);
   }
 
-  public ColumnDefinition withoutComment() {
-    return commented("");
-  }
-
   public ColumnDefinition commented(String text) {
     return new ColumnDefinition(
         name, place, type, isNullable, filling, onUpdate, text, added, declared);

@@ -14,15 +14,12 @@ public sealed interface ColumnTypeChange {
   /// A change in which values keep their stored encoding, but may not fit the new type.
   ///
   /// @param condition a SQL condition that holds if a value fits, with `%s` for the column
-  /// @param state the SQLSTATE for a value that does not fit
-  record Narrowing(String condition, String state) implements ColumnTypeChange {}
+  record Narrowing(String condition) implements ColumnTypeChange {}
 
-  /// Values must be re-encoded.
-  ///
-  /// @param keepsValues whether every expression gives equal results for the old and the new values
-  record Rewrite(boolean keepsValues) implements ColumnTypeChange {}
+/// A change in which values must be encoded anew.
+record Rewrite() implements ColumnTypeChange {}
 
-  /// Classifies a change between two types, given in the form of [ColumnDefinition#type].
+/// Classifies a change between two types, given in the form of [ColumnDefinition#type].
   static ColumnTypeChange of(String from, String to) {
     if (from.equals(to)) {
       return new Widening();
@@ -32,18 +29,17 @@ public sealed interface ColumnTypeChange {
     if (old.range().isPresent() && next.range().isPresent()) {
       return old.scale() == next.scale()
           ? ofNumbers(old.range().get(), next.range().get(), next.scale())
-          : new Rewrite(hasMoreDigits(old, next));
+          : new Rewrite();
     }
     if (!old.name().equals(next.name())) {
-      return new Rewrite(false);
+      return new Rewrite();
     }
     return switch (old.name()) {
-      // LEFT counts UTF-16 code units, as the type does; CHAR_LENGTH counts code points.
-      case "CHARACTER VARYING" -> ofLengths(old, next, "%%s = LEFT(%%<s, %s)");
-      case "BINARY VARYING" -> ofLengths(old, next, "OCTET_LENGTH(%%s) <= %s");
-      case "TIME" -> ofFractions(old, next, 0);
+      case "CHARACTER VARYING" -> ofLengths(old, next, "char_length(%%s) <= %s");
+case "BINARY VARYING" -> ofLengths(old, next, "octet_length(%%s) <= %s");
+case "TIME" -> ofFractions(old, next, 0);
       case "TIMESTAMP", "TIMESTAMP WITH TIME ZONE" -> ofFractions(old, next, 6);
-      default -> new Rewrite(false);
+      default -> new Rewrite();
     };
   }
 
@@ -54,30 +50,20 @@ public sealed interface ColumnTypeChange {
             "%s BETWEEN "
                 + new BigDecimal(next.least(), scale).toPlainString()
                 + " AND "
-                + new BigDecimal(next.most(), scale).toPlainString(),
-            "22003");
-  }
-
-  /// Returns whether a decimal type gains scale without losing integer digits. Returns false if the
-  /// old type is an integer type: integer division truncates and decimal division does not, so
-  /// expressions on the column could give different results.
-  private static boolean hasMoreDigits(Type old, Type next) {
-    return old.precision().isPresent()
-        && next.scale() > old.scale()
-        && next.precision().orElseThrow() - next.scale() >= old.precision().get() - old.scale();
+                + new BigDecimal(next.most(), scale).toPlainString());
   }
 
   private static ColumnTypeChange ofLengths(Type old, Type next, String template) {
     int length = next.precision().orElse(Integer.MAX_VALUE);
     return length >= old.precision().orElse(Integer.MAX_VALUE)
         ? new Widening()
-        : new Narrowing(template.formatted(length), "22001");
+        : new Narrowing(template.formatted(length));
   }
 
   private static ColumnTypeChange ofFractions(Type old, Type next, int defaultDigits) {
     return next.precision().orElse(defaultDigits) >= old.precision().orElse(defaultDigits)
         ? new Widening()
-        : new Rewrite(false);
+        : new Rewrite();
   }
 
   /// The range of the unscaled values of an exact numeric type.

@@ -65,9 +65,8 @@ public sealed interface ConstraintDefinition {
       places = List.copyOf(places);
     }
 
-    /// Whether it exists only because a foreign key references a unique index, for which H2 needs a
-    /// constraint.
-    public boolean isImplied() {
+    /// Whether it exists only because a foreign key references a unique index, and must name a constraint.
+public boolean isImplied() {
       return name.startsWith(IMPLIED_PREFIX);
     }
   }

@@ -48,10 +48,6 @@ public sealed interface Definition {
       return new Sequence(otherNumber, otherName, first, step, least, most, isOfColumn);
     }
 
-    public Sequence upTo(long limit) {
-      return new Sequence(number, name, first, step, least, limit, isOfColumn);
-    }
-
     public Sequence ofColumn(boolean isIdentity) {
       return new Sequence(number, name, first, step, least, most, isIdentity);
     }
@@ -98,7 +94,7 @@ public sealed interface Definition {
     }
   }
 
-  /// An object that H2 does not know. Each kind has its own namespace.
+  /// An object that is not a relation. Each kind has its own namespace.
   sealed interface Auxiliary extends Definition {
     String name();
   }
@@ -259,10 +255,6 @@ public sealed interface Definition {
     Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|(\\+\\p{XDigit}{6}|\\p{XDigit}{4}))");
 
     UserType identified(long otherNumber, String otherName);
-
-    static boolean isAnyUsedIn(String storedSql) {
-      return storedSql.contains("MERIDIAN_") && CALL.matcher(storedSql).find();
-    }
 
     /// Whether stored SQL names this type.
     default boolean isUsedIn(String storedSql) {

@@ -13,9 +13,9 @@ public record IndexExpressions(
     List<Term> keys, Optional<Term> predicate, String method, List<String> classes) {
   /// An expression over the columns of one row.
   ///
-  /// @param sql its text for H2, which alone determines the entries
-  /// @param source the user's text
-  public record Term(String sql, String source) {
+  /// @param sql the text that determines the entries
+/// @param source in formats 1 to 4, the user's text; otherwise the same
+public record Term(String sql, String source) {
     /// Creates a term of format 5, whose one text serves both purposes.
     public Term(String sql) {
       this(sql, sql);

@@ -2,7 +2,7 @@ package meridian.sql.catalog;
 
 import meridian.sql.syntax.Identifiers;
 
-/// The name of an object within its schema. The catalog and H2 have a single namespace, in which an
+/// The name of an object within its schema. The catalog has a single namespace, in which an
 /// object outside the default schema is named `schema.name`.
 public record QualifiedName(String schema, String name) {
   public static final String DEFAULT_SCHEMA = "public";

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /// Names and finds guards: temporary constraints, indexes and columns that keep writers from
-/// violating a [SchemaChangeRequirement] while it is established for the stored rows.
+/// violating a requirement of a schema change while it is established for the stored rows.
 ///
 /// A guard is an ordinary CHECK, foreign key, unfilled index or generated column, so clients of
 /// every release obey it. Only its name marks it: `pending_`, a hash of the requirement, and the
@@ -22,21 +22,6 @@ public final class SchemaChangeGuards {
   /// Whether a constraint, index or column of this name is a guard.
   public static boolean isGuard(String name) {
     return NAME.matcher(name).matches();
-  }
-
-  /// The name of a table's guard for a requirement.
-  static Optional<String> find(TableDefinition table, SchemaChangeRequirement requirement) {
-    return table.unfinished().stream()
-        .filter(name -> name.startsWith(prefix(requirement)) && isGuard(name))
-        .findFirst();
-  }
-
-  static String name(SchemaChangeRequirement requirement, long version) {
-    return prefix(requirement) + version;
-  }
-
-  private static String prefix(SchemaChangeRequirement requirement) {
-    return prefix(requirement.identity());
   }
 
   /// Returns the name of a requirement's guard, up to the version.

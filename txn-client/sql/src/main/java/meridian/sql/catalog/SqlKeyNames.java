@@ -102,7 +102,7 @@ public record SqlKeyNames(Catalog catalog) {
     }
     String head = table.name() + index.map(one -> "@" + one.name()).orElse("");
     if (index.flatMap(IndexDefinition::computed).isPresent()) {
-      return Optional.of(head + "(...)"); // only H2 knows the types of its keys
+      return Optional.of(head + "(...)"); // the catalog lacks the types of its keys
     }
     List<ColumnDefinition> columns =
         Stream.concat(index.stream(), table.index(IndexDefinition.ROWS).stream())

@@ -366,11 +366,6 @@ public record TableDefinition(
     return texts.build();
   }
 
-  /// Whether one of its expressions may read a table or a view.
-  public boolean readsTables() {
-    return expressions().anyMatch(sql -> sql.contains("SELECT") && sql.contains("\"main\"."));
-  }
-
   /// The numbers of the sequences of its identity columns.
   public List<Long> identitySequences() {
     return columns.stream()

@@ -38,10 +38,10 @@ public interface Definer {
             });
   }
 
-  /// Runs some work on a snapshot that includes all earlier steps, without limits of size or time.
-  <T> T onSnapshot(Function<Execution, T> work);
+  /// Runs some work in a transaction that reads a snapshot. It may be repeated.
+<T> T read(Snapshot then, Function<Execution, T> work);
 
-  /// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
+/// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
   void ignoreCancellation();
 
   /// A part of a schema change that commits as a whole.

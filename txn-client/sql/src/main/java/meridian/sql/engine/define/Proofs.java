@@ -74,31 +74,34 @@ record Proofs(Definer definer, Catalog catalog, TableDefinition table) {
   /// the check has passed.
   private boolean validate(
       String guard, String subject, Function<Execution, RowPass.PageWork> checks) {
-    Steps steps = definer.steps();
-    return definer.onSnapshot(
-        then -> {
-          if (then.catalog()
-              .stored()
-              .table(table.number())
-              .flatMap(one -> one.constraint(guard))
-              .isEmpty()) {
-            return false;
-          }
-          var rows = new Backfill(then.catalog().table(table.number()), then);
-          RowPass.PageWork check = checks.apply(then);
-          long[] done = {0};
-          rows.forEachPage(
-              Math.min(Batches.SIZE, steps.rows()),
-              page -> {
-                check.accept(rows, page);
-                done[0] += page.size();
-                steps.advance("validating " + subject, done[0]);
-              });
-          return true;
-        });
+    try (Snapshot snapshot = definer.database().snapshotOfSession()) {
+ Key from = Key.EMPTY;
+ for (long done = 0; ; ) {
+  Key start = from;
+  Optional<Page> page = definer.read(snapshot, then -> validate(start, guard, checks, then));
+  if (page.isEmpty() || page.get().rows() == 0) {
+   return page.isPresent();
   }
+  done += page.get().rows();
+  from = page.get().next();
+  definer.steps().advance("validating " + subject, done);
+ }
+}
+}
 
-  private RowPass.PageWork checker(Requirement.Condition condition, Execution then) {
+private record Page(int rows, Key next) {}
+
+private Optional<Page> validate(Key from, String guard, Function<Execution, RowPass.PageWork> checks, Execution then) {
+ if (then.catalog().stored().table(table.number()).flatMap(one -> one.constraint(guard)).isEmpty()) {
+  return Optional.empty();
+ }
+ var rows = new Backfill(then.catalog().table(table.number()), then);
+ List<StoredRow> page = rows.page(from, Math.min(Batches.SIZE, definer.steps().rows()));
+ checks.apply(then).accept(rows, page);
+ return Optional.of(new Page(page.size(), page.isEmpty() ? from : rows.key(page.getLast()).next()));
+}
+
+private RowPass.PageWork checker(Requirement.Condition condition, Execution then) {
     TableDescription description = then.catalog().table(table.number()).description();
     var holds =
         new RowExpression(

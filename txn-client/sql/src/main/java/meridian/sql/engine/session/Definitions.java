@@ -64,30 +64,14 @@ record Definitions(Environment environment, Utilities.Host host) implements Defi
   }
 
   @Override
-  public <T> T onSnapshot(Function<Execution, T> work) {
-    Database kv = environment.kv;
-    Portal portal = host.portal();
-    try (Snapshot then = kv.snapshotOfSession()) {
-      Catalogs catalogs = environment.catalogs;
-      Catalog known = catalogs.confirmed();
-      // The work cannot start again, and a function may use any table.
-      boolean needsAll = !known.all(Definition.Routine.class).isEmpty();
-      Catalog catalog =
-          kv.<Catalog>reading(
-              then.reads(),
-              tx -> needsAll ? catalogs.whole(tx, known) : catalogs.current(tx, known));
-      var running =
-          new Running(
-              environment,
-              new TransactionState(portal.time, catalog),
-              Storage.of(kv, then, environment.home(catalog), portal.cost),
-              Optional.empty(),
-              portal);
-      return environment.cancellation.interruptibly(() -> work.apply(running));
-    }
-  }
+  public <T> T read(Snapshot then, Function<Execution, T> work) {
+ return environment.kv.<T>reading(then.reads(), tx -> {
+  var state = new TransactionState(host.portal().time, environment.catalogs.confirmed());
+  return new StatementRunner(environment, state, tx, Optional.empty(), Optional.empty()).run(host.portal(), true, work::apply);
+ });
+}
 
-  @Override
+@Override
   public void ignoreCancellation() {
     environment.cancellation.resume();
   }
