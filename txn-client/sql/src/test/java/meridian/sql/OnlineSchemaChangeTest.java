@@ -362,16 +362,22 @@ class OnlineSchemaChangeTest {
   }
 
   @Test
-void aValidationLooksUpTheParentsOfAPageTogether() throws SQLException {
- each(c, "create table many(id int primary key)", "insert into many select generate_series(1, 2000)", "create table child(id int primary key)", "insert into child table many");
- c.unwrap(Session.class).steps().setRows(500);
- local.resetRequests();
- each(c, "alter table child add foreign key (id) references many");
- // The store returns three rows at a time.
- assertTrue(Integer.parseInt(local.requests().replaceFirst(" .*", "")) < 1_500, local.requests());
-}
+  void aValidationLooksUpTheParentsOfAPageTogether() throws SQLException {
+    each(
+        c,
+        "create table many(id int primary key)",
+        "insert into many select generate_series(1, 2000)",
+        "create table child(id int primary key)",
+        "insert into child table many");
+    c.unwrap(Session.class).steps().setRows(500);
+    local.resetRequests();
+    each(c, "alter table child add foreign key (id) references many");
+    // The store returns three rows at a time.
+    assertTrue(
+        Integer.parseInt(local.requests().replaceFirst(" .*", "")) < 1_500, local.requests());
+  }
 
-/// An update of the row's key does not check its foreign key.
+  /// An update of the row's key does not check its foreign key.
   @Test
   void aRowCannotMoveBehindAValidation() throws SQLException {
     each(c, "create index on t(p)", "update t set p = 9 where id = 20");
@@ -961,9 +967,9 @@ void aValidationLooksUpTheParentsOfAPageTogether() throws SQLException {
     each(other, "begin", "create table b(id serial primary key)", "insert into b default values");
     each(c, "commit");
     var conflict = assertThrows(SQLException.class, () -> each(other, "commit"));
-assertEquals("40001", conflict.getSQLState());
-assertTrue(conflict.getMessage().contains("changed a definition"), conflict.getMessage());
-}
+    assertEquals("40001", conflict.getSQLState());
+    assertTrue(conflict.getMessage().contains("changed a definition"), conflict.getMessage());
+  }
 
   @Test
   void truncateDoesNotConflictWithChangesOfOtherTables() throws SQLException {

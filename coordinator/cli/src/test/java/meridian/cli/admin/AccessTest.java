@@ -69,7 +69,6 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableReplacement;
-import meridian.sql.catalog.Truncation;
 import meridian.sql.engine.session.Session;
 import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
@@ -629,7 +628,15 @@ class AccessTest {
                 tx -> {
                   Catalog stored = Catalog.read(tx);
                   long from = stored.named("log").orElseThrow().number();
-                  Catalog emptied = Truncation.of(stored, Set.of(from));
+                  Catalog emptied =
+                      stored.nextVersion(
+                          stored
+                              .without(List.of(from))
+                              .with(
+                                  stored
+                                      .table(from)
+                                      .orElseThrow()
+                                      .renumbered(stored.numberLast() + 1)));
                   emptied.write(tx, stored);
                   long to = emptied.named("log").orElseThrow().number();
                   tx.put(SqlKeyLayout.successor(from), Value.utf8(from + " " + to));

@@ -1,7 +1,6 @@
 package meridian.sql.catalog;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

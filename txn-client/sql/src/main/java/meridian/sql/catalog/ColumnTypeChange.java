@@ -16,10 +16,10 @@ public sealed interface ColumnTypeChange {
   /// @param condition a SQL condition that holds if a value fits, with `%s` for the column
   record Narrowing(String condition) implements ColumnTypeChange {}
 
-/// A change in which values must be encoded anew.
-record Rewrite() implements ColumnTypeChange {}
+  /// A change in which values must be encoded anew.
+  record Rewrite() implements ColumnTypeChange {}
 
-/// Classifies a change between two types, given in the form of [ColumnDefinition#type].
+  /// Classifies a change between two types, given in the form of [ColumnDefinition#type].
   static ColumnTypeChange of(String from, String to) {
     if (from.equals(to)) {
       return new Widening();
@@ -36,8 +36,8 @@ record Rewrite() implements ColumnTypeChange {}
     }
     return switch (old.name()) {
       case "CHARACTER VARYING" -> ofLengths(old, next, "char_length(%%s) <= %s");
-case "BINARY VARYING" -> ofLengths(old, next, "octet_length(%%s) <= %s");
-case "TIME" -> ofFractions(old, next, 0);
+      case "BINARY VARYING" -> ofLengths(old, next, "octet_length(%%s) <= %s");
+      case "TIME" -> ofFractions(old, next, 0);
       case "TIMESTAMP", "TIMESTAMP WITH TIME ZONE" -> ofFractions(old, next, 6);
       default -> new Rewrite();
     };

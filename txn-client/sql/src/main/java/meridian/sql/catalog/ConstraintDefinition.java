@@ -65,8 +65,9 @@ public sealed interface ConstraintDefinition {
       places = List.copyOf(places);
     }
 
-    /// Whether it exists only because a foreign key references a unique index, and must name a constraint.
-public boolean isImplied() {
+    /// Whether it exists only because a foreign key references a unique index, and must name a
+    /// constraint.
+    public boolean isImplied() {
       return name.startsWith(IMPLIED_PREFIX);
     }
   }

@@ -5,8 +5,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// Keeps the names of constraints and indexes unique in the catalog, as formats 1 to 4 require. A repeated
-/// name gets a suffix such as `#2`, which users need not write.
+/// Keeps the names of constraints and indexes unique in the catalog, as formats 1 to 4 require. A
+/// repeated name gets a suffix such as `#2`, which users need not write.
 public final class DistinctNames {
   private static final Pattern SUFFIX = Pattern.compile("#\\d+$");
 

@@ -41,9 +41,9 @@ public record Extent(boolean isWhole, Set<String> terms) {
     return "#" + number;
   }
 
-  /// Names that differ only in letter case have the same term, whether their characters are compared
-/// singly or as whole texts in upper case.
-static String term(String name) {
+  /// Names that differ only in letter case have the same term, whether their characters are
+  /// compared singly or as whole texts in upper case.
+  static String term(String name) {
     var folded = new StringBuilder();
     name.toUpperCase(Locale.ROOT)
         .codePoints()

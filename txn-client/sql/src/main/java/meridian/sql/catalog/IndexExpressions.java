@@ -14,8 +14,8 @@ public record IndexExpressions(
   /// An expression over the columns of one row.
   ///
   /// @param sql the text that determines the entries
-/// @param source in formats 1 to 4, the user's text; otherwise the same
-public record Term(String sql, String source) {
+  /// @param source in formats 1 to 4, the user's text; otherwise the same
+  public record Term(String sql, String source) {
     /// Creates a term of format 5, whose one text serves both purposes.
     public Term(String sql) {
       this(sql, sql);

@@ -2,8 +2,8 @@ package meridian.sql.catalog;
 
 import meridian.sql.syntax.Identifiers;
 
-/// The name of an object within its schema. The catalog has a single namespace, in which an
-/// object outside the default schema is named `schema.name`.
+/// The name of an object within its schema. The catalog has a single namespace, in which an object
+/// outside the default schema is named `schema.name`.
 public record QualifiedName(String schema, String name) {
   public static final String DEFAULT_SCHEMA = "public";
 

@@ -1,24 +1,18 @@
 package meridian.sql.catalog;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Token;
 
 /// Answers questions about the functions and triggers of a catalog.
 public record RoutineCatalog(Catalog catalog) {
-  /// The function through which a text of formats 1 to 4 calls a user's. Its first argument is the signature.
+  /// The function through which a text of formats 1 to 4 calls a user's. Its first argument is the
+  /// signature.
   public static final String CALL = "MERIDIAN_ROUTINE";
 
   public List<Definition.Routine> functions() {

@@ -2,7 +2,6 @@ package meridian.sql.catalog;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 

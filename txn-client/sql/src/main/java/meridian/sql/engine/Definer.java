@@ -3,6 +3,7 @@ package meridian.sql.engine;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import meridian.client.Database;
+import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
@@ -39,9 +40,9 @@ public interface Definer {
   }
 
   /// Runs some work in a transaction that reads a snapshot. It may be repeated.
-<T> T read(Snapshot then, Function<Execution, T> work);
+  <T> T read(Snapshot then, Function<Execution, T> work);
 
-/// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
+  /// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
   void ignoreCancellation();
 
   /// A part of a schema change that commits as a whole.

@@ -1,7 +1,10 @@
 package meridian.sql.engine.define;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import meridian.client.Snapshot;
+import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -10,7 +13,6 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.Execution;
-import meridian.sql.engine.Steps;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.RowExpression;
@@ -75,33 +77,39 @@ record Proofs(Definer definer, Catalog catalog, TableDefinition table) {
   private boolean validate(
       String guard, String subject, Function<Execution, RowPass.PageWork> checks) {
     try (Snapshot snapshot = definer.database().snapshotOfSession()) {
- Key from = Key.EMPTY;
- for (long done = 0; ; ) {
-  Key start = from;
-  Optional<Page> page = definer.read(snapshot, then -> validate(start, guard, checks, then));
-  if (page.isEmpty() || page.get().rows() == 0) {
-   return page.isPresent();
+      Key from = Key.EMPTY;
+      for (long done = 0; ; ) {
+        Key start = from;
+        Optional<Page> page = definer.read(snapshot, then -> validate(start, guard, checks, then));
+        if (page.isEmpty() || page.get().rows() == 0) {
+          return page.isPresent();
+        }
+        done += page.get().rows();
+        from = page.get().next();
+        definer.steps().advance("validating " + subject, done);
+      }
+    }
   }
-  done += page.get().rows();
-  from = page.get().next();
-  definer.steps().advance("validating " + subject, done);
- }
-}
-}
 
-private record Page(int rows, Key next) {}
+  private record Page(int rows, Key next) {}
 
-private Optional<Page> validate(Key from, String guard, Function<Execution, RowPass.PageWork> checks, Execution then) {
- if (then.catalog().stored().table(table.number()).flatMap(one -> one.constraint(guard)).isEmpty()) {
-  return Optional.empty();
- }
- var rows = new Backfill(then.catalog().table(table.number()), then);
- List<StoredRow> page = rows.page(from, Math.min(Batches.SIZE, definer.steps().rows()));
- checks.apply(then).accept(rows, page);
- return Optional.of(new Page(page.size(), page.isEmpty() ? from : rows.key(page.getLast()).next()));
-}
+  private Optional<Page> validate(
+      Key from, String guard, Function<Execution, RowPass.PageWork> checks, Execution then) {
+    if (then.catalog()
+        .stored()
+        .table(table.number())
+        .flatMap(one -> one.constraint(guard))
+        .isEmpty()) {
+      return Optional.empty();
+    }
+    var rows = new Backfill(then.catalog().table(table.number()), then);
+    List<StoredRow> page = rows.page(from, Math.min(Batches.SIZE, definer.steps().rows()));
+    checks.apply(then).accept(rows, page);
+    return Optional.of(
+        new Page(page.size(), page.isEmpty() ? from : rows.key(page.getLast()).next()));
+  }
 
-private RowPass.PageWork checker(Requirement.Condition condition, Execution then) {
+  private RowPass.PageWork checker(Requirement.Condition condition, Execution then) {
     TableDescription description = then.catalog().table(table.number()).description();
     var holds =
         new RowExpression(

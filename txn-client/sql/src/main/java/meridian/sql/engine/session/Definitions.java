@@ -6,13 +6,11 @@ import meridian.client.Database;
 import meridian.client.Snapshot;
 import meridian.program.Step;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Definition;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.Execution;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.Steps;
 import meridian.sql.engine.define.SchemaRunner;
-import meridian.sql.engine.table.Storage;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.Statement;
 
@@ -65,13 +63,16 @@ record Definitions(Environment environment, Utilities.Host host) implements Defi
 
   @Override
   public <T> T read(Snapshot then, Function<Execution, T> work) {
- return environment.kv.<T>reading(then.reads(), tx -> {
-  var state = new TransactionState(host.portal().time, environment.catalogs.confirmed());
-  return new StatementRunner(environment, state, tx, Optional.empty(), Optional.empty()).run(host.portal(), true, work::apply);
- });
-}
+    return environment.kv.<T>reading(
+        then.reads(),
+        tx -> {
+          var state = new TransactionState(host.portal().time, environment.catalogs.confirmed());
+          return new StatementRunner(environment, state, tx, Optional.empty(), Optional.empty())
+              .run(host.portal(), true, work::apply);
+        });
+  }
 
-@Override
+  @Override
   public void ignoreCancellation() {
     environment.cancellation.resume();
   }

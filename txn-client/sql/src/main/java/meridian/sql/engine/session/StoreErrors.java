@@ -52,9 +52,11 @@ public final class StoreErrors {
           "permission denied: " + refusal(user, isWrite ? "write" : "read", key, catalog);
       case RefusalDetail.MissingMemberRight(var member, var key) ->
           "permission denied: " + memberRefusal(member, key, catalog);
-      case RefusalDetail.Plain _ when error.errorReason() == ErrorReason.CONFLICT && error.key().equals(Optional.of(SqlKeyLayout.version(catalog.database()))) ->
- "could not serialize access: another session has changed a definition of this database since the transaction read them";
-case RefusalDetail.Plain _ ->
+      case RefusalDetail.Plain _
+          when error.errorReason() == ErrorReason.CONFLICT
+              && error.key().equals(Optional.of(SqlKeyLayout.version(catalog.database()))) ->
+          "could not serialize access: another session has changed a definition of this database since the transaction read them";
+      case RefusalDetail.Plain _ ->
           error.errorReason() == ErrorReason.CONFLICT
                   && error.key().flatMap(SqlKeyLayout::tableOf).isPresent()
               ? "could not serialize access: another session has changed %s since it was read"
