@@ -82,7 +82,7 @@ class ResidencyTest {
   }
 
   private static String insert(int rows) {
-    return "insert into t(id, email, n) select x, '%s' || x, x from system_range(1, %d)"
+    return "insert into t(id, email, n) select x, '%s' || x, x from generate_series(1, %d) x"
         .formatted(MARKER, rows);
   }
 
@@ -230,7 +230,7 @@ class ResidencyTest {
           "create table shared(email text primary key)",
           "create table child(id int primary key, email text references t(email)) tablespace asia",
           "create table letter(id int primary key, email text references shared) tablespace eu",
-          "insert into p select 'eu', '#' || x, '#' || x, 0 from system_range(1, 9)"
+          "insert into p select 'eu', '#' || x, '#' || x, 0 from generate_series(1, 9) x"
               .replace("#", MARKER),
           "insert into p values ('asia', 'a', 'a', 0), ('asia', 'z', 'z', 0)",
           insert(9));
@@ -256,7 +256,7 @@ class ResidencyTest {
         sql(c, "update p set n = n + 1 where email = '" + MARKER + "3'");
         sql(c, "insert into t values (0, '" + MARKER + "', 0)", "delete from t where id = 0");
         assertEquals(
-            "23506", refusal(c, "insert into letter values (1, '" + MARKER + "')").getSQLState());
+            "23503", refusal(c, "insert into letter values (1, '" + MARKER + "')").getSQLState());
       }
       // The reason for an abort names a key.
       String eu = "home = 'eu' and id = '" + MARKER + "4'";
@@ -267,7 +267,7 @@ class ResidencyTest {
       sql(c, "insert into shared values ('a')", "update p set n = 5 where home = 'asia'");
       // Maintenance in steps keeps positions, which are keys of rows.
       String many =
-          "insert into p select 'eu', '#-' || x, '#', x from system_range(1, 1100)"
+          "insert into p select 'eu', '#-' || x, '#', x from generate_series(1, 1100) x"
               .replace("#", MARKER);
       sql(
           c,
