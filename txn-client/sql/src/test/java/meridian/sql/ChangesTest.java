@@ -46,6 +46,12 @@ class ChangesTest extends Cases {
   }
 
   @Test
+  void aDuplicateNamesTheExpressionOfItsIndex() throws SQLException {
+    run("create table u(mail text)", "create unique index on u(lower(mail))");
+    fails("23505", "Key (lower(mail))=(a) already exists", "insert into u values ('a'), ('A')");
+  }
+
+  @Test
   void anUpsertConvertsAndFillsLikeAnInsert() throws SQLException {
     run("create table t(k varchar(4) primary key, s varchar(5), n int default 9)");
     String upsert =

@@ -58,7 +58,7 @@ class ExplicitLocksTest {
   @Test
   void aLockWaitsForAWriter() {
     regions.run("oregon", "begin", PAY);
-    assertWaits("belgium", LOCK);
+    assertWaits("belgium", "begin", LOCK);
     regions.run("oregon", "commit");
     assertEquals(List.of("paid"), regions.await("belgium").rows());
   }

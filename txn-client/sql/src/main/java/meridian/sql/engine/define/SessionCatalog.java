@@ -94,4 +94,9 @@ public final class SessionCatalog implements Schemas {
   public boolean hasSchema(String name) {
     return visible.hasSchema(name);
   }
+
+  @Override
+  public String printed(String expression) {
+    return bound.printer().expression(expression);
+  }
 }

@@ -13,4 +13,7 @@ public interface Schemas extends Catalog {
 
   /// Returns the table that has a number: always the same instance, which [#table] returns too.
   KeyValueTable table(long number);
+
+  /// Returns a stored expression as the user would write it now.
+  String printed(String expression);
 }

@@ -46,7 +46,7 @@ record Violations(TableDescription table, Context context) {
             .map(
                 all ->
                     all.keys().stream()
-                        .map(IndexExpressions.Term::source)
+                        .map(term -> ((StorageContext) context).catalog().printed(term.sql()))
                         .collect(Collectors.joining(", ")))
             .orElseGet(() -> names(fields));
     return ofTable(
