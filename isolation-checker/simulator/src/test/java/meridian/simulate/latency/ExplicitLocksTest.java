@@ -80,19 +80,14 @@ class ExplicitLocksTest {
     assertEquals("40001", stateOf(() -> regions.await("belgium")));
   }
 
-  /// The commit validates the scan for children, so the transaction cannot read them again.
+  /// The commit validates the scan of a schema change, so the transaction cannot read its rows
+  /// again.
   @Test
   void aLockThatAnEarlierCheckHasOutdatedFails() {
-    String lock = "select n from item where id = 1 for update";
-    regions.run(
-        "oregon",
-        "create table item(id int primary key, invoice int references invoice, n int)",
-        "insert into item values (1, 1, 0)",
-        "begin",
-        lock);
-    regions.run("belgium", READ_COMMITTED, "begin", "delete from invoice where id = 2");
-    assertWaits("belgium", lock);
-    regions.run("oregon", "update item set n = 1 where id = 1", "commit");
+    regions.run("oregon", "begin", LOCK);
+    regions.run("belgium", READ_COMMITTED, "begin", "alter table invoice add check (id > 0)");
+    assertWaits("belgium", LOCK);
+    regions.run("oregon", PAY, "commit");
     assertEquals("40001", stateOf(() -> regions.await("belgium")));
   }
 

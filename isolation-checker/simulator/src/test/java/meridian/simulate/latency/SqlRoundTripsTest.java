@@ -315,7 +315,7 @@ class SqlRoundTripsTest {
     regions.run(
         "taiwan", "select * from users where id = 400", "select * from orders where id = 1");
     assertEquals(
-        "-- wide-area round trips: 1 (commit of users)",
+        "-- wide-area round trips: 1 (read of users)",
         explained("select * from users where id = 400"));
     assertEquals(
         "-- wide-area round trips: 1 (commit of orders)",

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.IndexDefinition;
-import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
