@@ -202,7 +202,7 @@ class TablespaceTest {
   @Test
   void aTransactionThatWroteBeforeAMoveCannotCommit() throws SQLException {
     each(c, "create table t" + COLUMNS + " with (replicated = true)", ROWS);
-    each(other, "begin", "insert into t values (20, 'late', 0)");
+    each(other, "set meridian.replay = off", "begin", "insert into t values (20, 'late', 0)");
     each(c, "create tablespace asia with (regions = 'taiwan')");
     assertEquals("40001", state(other, "commit"));
     each(other, "insert into t values (20, 'late', 0)");
