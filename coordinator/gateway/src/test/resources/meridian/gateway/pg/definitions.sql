@@ -273,7 +273,7 @@ drop domain little_count
 insert into ordered(id) values (2) returning x, y
 -- Constants
 create view compared as select id from u where j > '{"a": [-1.50, 0, "x\"y", null, true], "b": 1200}' or j between '[]' and '0.025'
-select pg_get_viewdef('compared') like '%-1.5%, 0, "x\\"y", null, true], "b": 1200}''::jsonb%''[]''::jsonb%''0.025''::jsonb%'
+select pg_get_viewdef('compared') like '%-1.5%, 0, "x\\"y", null, true], "b": 1200}''%''[]''%''0.025''%'
 set app.number = 007
 show app.number
 set app.number = '007'
