@@ -105,6 +105,11 @@ final class PostgresScript {
       setEncoding(in.next().value());
       return TranslatedStatement.NOTHING;
     }
+    if (in.is("SET", "STANDARD_CONFORMING_STRINGS")
+        && in.peek(3).value().matches("(?i)off?|0|f(alse)?|no?")) {
+      // The shell would no longer know where a string, and so a statement, ends.
+      throw SqlError.unsupported("this setting in the shell", "write E'...' for escapes");
+    }
     if (in.take("SELECT", "PG_CATALOG", ".", "SET_CONFIG", "(")
         && in.peek().value().equals("search_path")
         && in.peek(2).value().isEmpty()) {
