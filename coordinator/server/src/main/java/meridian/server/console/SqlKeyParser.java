@@ -101,8 +101,9 @@ record SqlKeyParser(Catalog catalog) {
         UUID id = UUID.fromString(value);
         out.uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
       }
-      case "REAL" -> out.real(Float.parseFloat(value));
-      case "DOUBLE", "FLOAT" -> out.real(Double.parseDouble(value));
+      // The sums turn -0 into 0, as keys store it.
+      case "REAL" -> out.real(Float.parseFloat(value) + 0f);
+      case "DOUBLE", "FLOAT" -> out.real(Double.parseDouble(value) + 0.0);
       case "DATE" -> out.integer(LocalDate.parse(value).toEpochDay());
       case "TIME" -> out.integer(LocalTime.parse(value).toNanoOfDay());
       case "TIMESTAMP" -> {

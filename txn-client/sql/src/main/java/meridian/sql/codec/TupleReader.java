@@ -48,6 +48,13 @@ public final class TupleReader {
     return isNothing;
   }
 
+  /// Consumes the byte of [TupleWriter#beyond] if it comes next, and returns whether it did.
+  public boolean skipIfBeyond() {
+    boolean isBeyond = !isAtEnd() && in[at] == (byte) TupleTypeCodes.BEYOND;
+    at += isBeyond ? 1 : 0;
+    return isBeyond;
+  }
+
   /// Reads an integer that fits in a long.
   public long integer() {
     int code = next();

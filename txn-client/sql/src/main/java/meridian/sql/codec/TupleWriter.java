@@ -1,5 +1,6 @@
 package meridian.sql.codec;
 
+import java.util.function.BooleanSupplier;
 import java.math.BigInteger;
 import java.util.Arrays;
 
@@ -15,6 +16,22 @@ public final class TupleWriter {
 
   private byte[] out = new byte[48];
   private int size;
+
+  private final BooleanSupplier isUpgraded;
+
+  public TupleWriter() {
+    this(() -> true);
+  }
+
+  /// @param isUpgraded see [#allowsNewForms]. It is asked only if a value needs such a form.
+  public TupleWriter(BooleanSupplier isUpgraded) {
+    this.isUpgraded = isUpgraded;
+  }
+
+  /// Whether values may have forms that release 0.5.0 does not write.
+  public boolean allowsNewForms() {
+    return isUpgraded.getAsBoolean();
+  }
 
   /// Appends bytes without encoding them.
   public TupleWriter raw(byte[] bytes) {
@@ -93,15 +110,15 @@ public final class TupleWriter {
     return this;
   }
 
-  /// Appends a double. Negative zero is written as zero, since the two are equal.
+  /// Appends a double. Negative zero sorts before zero.
   public TupleWriter real(double n) {
-    long bits = Double.doubleToLongBits(n == 0 ? 0.0 : n);
+    long bits = Double.doubleToLongBits(n);
     return put(TupleTypeCodes.DOUBLE).fixed(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE, Double.BYTES);
   }
 
-  /// Appends a float. Negative zero is written as zero, since the two are equal.
+  /// Appends a float. Negative zero sorts before zero.
   public TupleWriter real(float n) {
-    int bits = Float.floatToIntBits(n == 0 ? 0f : n);
+    int bits = Float.floatToIntBits(n);
     return put(TupleTypeCodes.FLOAT)
         .fixed(bits < 0 ? ~bits : bits ^ Integer.MIN_VALUE, Float.BYTES);
   }

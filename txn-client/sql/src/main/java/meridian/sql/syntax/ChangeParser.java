@@ -44,7 +44,7 @@ record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
     if (in.take("(", ")")) {
       throw new SqlError("42601", "the list of columns is empty: leave it out").at(in.offset());
     }
-    List<Expr.Name> columns = clauses.columns();
+    List<Expr> columns = clauses.columns();
     String overriding = in.takeAny("OVERRIDING SYSTEM VALUE", "OVERRIDING USER VALUE");
     Optional<Query> source;
     if (columns.isEmpty() && overriding.isEmpty() && in.take("DEFAULT", "VALUES")) {

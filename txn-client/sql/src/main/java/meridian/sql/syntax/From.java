@@ -28,6 +28,9 @@ public sealed interface From {
       Optional<Expr> on)
       implements From {}
 
+  /// A join whose USING clause has an alias, which names only the columns of that clause.
+  record UsingAlias(int at, Join join, String name) implements From {}
+
   /// A join in parentheses with an alias.
   record Renamed(int at, From join, Alias alias) implements From {}
 

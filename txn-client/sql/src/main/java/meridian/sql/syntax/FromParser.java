@@ -33,20 +33,14 @@ record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
     if (!in.is("USING") && !in.is("ON")) {
       throw in.expected("ON or USING");
     }
-    if (in.is("USING", "(") && in.afterGroup(1).is("AS")) {
-      throw SqlError.unsupported("an alias after USING", "name the column alone").at(in.offset());
+    if (in.take("USING")) {
+      List<String> using = in.enclosed(() -> in.list(in::name));
+      var join = new From.Join(at, side, left, right, false, using, Optional.empty());
+      return in.take("AS") ? new From.UsingAlias(at, join, in.name()) : join;
     }
-    return in.take("USING")
-        ? new From.Join(
-            at, side, left, right, false, in.enclosed(() -> in.list(in::name)), Optional.empty())
-        : new From.Join(
-            at,
-            side,
-            left,
-            right,
-            false,
-            List.of(),
-            in.is("ON", "CONFLICT") ? Optional.empty() : in.after("ON", expressions::expression));
+    Optional<Expr> on =
+        in.is("ON", "CONFLICT") ? Optional.empty() : in.after("ON", expressions::expression);
+    return new From.Join(at, side, left, right, false, List.of(), on);
   }
 
   private From primary() {
@@ -57,7 +51,7 @@ record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
     }
     if (in.is("(")) {
       From join = in.enclosed(this::joined);
-      if (!(join instanceof From.Join)) {
+      if (!(join instanceof From.Join || join instanceof From.UsingAlias)) {
         throw in.expected("a join within the parentheses");
       }
       From.Alias alias = alias();
@@ -78,8 +72,12 @@ record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
   }
 
   static List<String> tableName(Tokens in) {
-    in.take("ONLY");
-    return in.qualifiedName();
+    boolean isOnly = in.take("ONLY");
+    List<String> name = in.qualifiedName();
+    if (!isOnly) {
+      in.take("*"); // It includes the tables that inherit, of which there are none.
+    }
+    return name;
   }
 
   private From.Alias alias() {

@@ -43,7 +43,10 @@ final class Literals {
       return Character.toString(Integer.parseInt(digits, 16));
     }
     String plain = escape.group(5);
-    if (digits != null || "u".equalsIgnoreCase(plain)) {
+    if (digits != null) {
+      throw new SqlError("42601", "invalid Unicode escape value: the last code point is 10FFFF");
+    }
+    if ("u".equalsIgnoreCase(plain)) {
       throw new SqlError("22025", "invalid Unicode escape: write \\uXXXX or \\UXXXXXXXX");
     }
 

@@ -55,7 +55,7 @@ record OperandParser(Tokens in, ExpressionParser expressions, QueryParser querie
     return part;
   }
 
-  private Expr subscripts(int at, Expr operand) {
+  Expr subscripts(int at, Expr operand) {
     var bounds = new ArrayList<Expr.Bounds>();
     boolean isSlice = false;
     while (in.take("[")) {

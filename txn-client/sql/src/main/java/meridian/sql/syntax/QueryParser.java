@@ -248,6 +248,9 @@ final class QueryParser {
       limit = limit.or(this::limit);
     }
     lock = lock.isEmpty() ? lock() : lock;
+    if (lock.sql().endsWith("SKIP LOCKED") && limit.filter(Query.Limit::hasTies).isPresent()) {
+      throw new SqlError("42601", "SKIP LOCKED and WITH TIES options cannot be used together");
+    }
     if (in.index() == start) {
       return body;
     }

@@ -39,9 +39,9 @@ public sealed interface Statement
   /// What a [Change] does to its table.
   sealed interface Action {}
 
-  /// INSERT. It has no source for DEFAULT VALUES.
+  /// INSERT. It has no source for DEFAULT VALUES. Its columns are like those of an [Assignment].
   record Insert(
-      List<Expr.Name> columns,
+ List<Expr> columns,
       String overriding,
       Optional<Query> source,
       Optional<Conflict> conflict)
@@ -61,7 +61,10 @@ public sealed interface Statement
   record When(boolean isMatched, Optional<Expr> condition, Optional<Action> action) {}
 
   /// An item of SET.
-  record Assignment(List<Expr.Name> columns, Expr value) {}
+  ///
+  /// @param columns each is a name, or the subscripts of a name
+  /// @param isList whether they are in parentheses, so that the value is a row
+  record Assignment(List<Expr> columns, boolean isList, Expr value) {}
 
   /// ON CONFLICT. It has no assignments for DO NOTHING.
   record Conflict(

@@ -153,11 +153,17 @@ public final class StatementParser {
     return in.after("WHERE", expressions::expression);
   }
 
-  private Expr.Name column() {
-    return new Expr.Name(in.offset(), in.qualifiedName());
+  private Expr column() {
+    var name = new Expr.Name(in.offset(), in.qualifiedName());
+    Expr column =
+        in.is("[") ? new OperandParser(in, expressions, queries).subscripts(name.at(), name) : name;
+    if (in.is(".")) {
+      throw SqlError.unsupported("assignment to a field", "assign the whole value").at(in.offset());
+    }
+    return column;
   }
 
-  List<Expr.Name> columns() {
+  List<Expr> columns() {
     return in.is("(") && !in.isSubquery() ? in.enclosedList(this::column) : List.of();
   }
 
@@ -189,19 +195,11 @@ public final class StatementParser {
     in.expect("SET");
     return in.list(
         () -> {
-          if (in.is("(") && in.peek(2).is(")")) {
-            throw SqlError.unsupported("SET with one column in parentheses", "leave them out")
-                .at(in.offset());
-          }
-          List<Expr.Name> columns =
-              in.is("(") ? in.enclosed(() -> in.list(this::column)) : List.of(column());
-          if (in.is("[")) {
-            throw SqlError.unsupported(
-                    "assignment to a subscript", "assign the whole value, or use jsonb_set")
-                .at(in.offset());
-          }
+          boolean isList = in.is("(");
+          List<Expr> columns =
+              isList ? in.enclosed(() -> in.list(this::column)) : List.of(column());
           in.expect("=");
-          return new Statement.Assignment(columns, expressions.expression());
+          return new Statement.Assignment(columns, isList, expressions.expression());
         });
   }
 }

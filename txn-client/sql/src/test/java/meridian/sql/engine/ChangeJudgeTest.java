@@ -49,7 +49,7 @@ class ChangeJudgeTest {
   /// After a refusal the two databases may differ, so a script must not contain one that succeeds
   /// in PostgreSQL and changes something.
   @ParameterizedTest
-  @ValueSource(strings = {"changes", "constraints", "session", "utilities"})
+  @ValueSource(strings = {"changes", "constraints", "session", "subscripts", "utilities"})
   void answersAScriptLikePostgres(String name) throws IOException {
     emptyOracle();
     var differences = new ArrayList<String>();

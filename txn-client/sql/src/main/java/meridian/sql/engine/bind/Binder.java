@@ -252,10 +252,7 @@ public final class Binder {
             .or(() -> userType(parts))
             .orElseThrow(
                 () ->
-                    Withdrawn.type(
-                        parts.getLast(),
-                        SqlState.UNDEFINED_OBJECT.error(
-                            "type \"%s\" does not exist", String.join(".", parts))));
+                    undefinedType(parts));
     if ((element instanceof ArrayType array ? array.element() : element)
         instanceof MissingType missing) {
       throw missing.refusal();
@@ -264,6 +261,18 @@ public final class Binder {
         written.modifiers().isEmpty() ? NO_MODIFIER : element.modifier(written.modifiers());
     return new Field(
         written.name(), written.dimensions() > 0 ? element.array() : element, modifier);
+  }
+
+  private SqlError undefinedType(List<String> name) {
+    String shown = String.join(".", name);
+    boolean isOfCatalogs =
+        name.getFirst().equals("information_schema")
+            || (name.getLast().startsWith("pg_")
+                && (catalog.view(name).isPresent() || catalog.table(name).isPresent()));
+    return isOfCatalogs
+        ? SqlError.unsupported("the system type " + shown, "use a built-in type, or record")
+        : Withdrawn.type(
+            name.getLast(), SqlState.UNDEFINED_OBJECT.error("type \"%s\" does not exist", shown));
   }
 
   /// Whether a value of one type can be stored in a column of another.

@@ -81,66 +81,50 @@ final class ChangeBinder {
   }
 
   private Change insert(Statement.Insert insert) {
-    List<Integer> positions = target.positions(insert.columns());
-    Result rows =
+    var _ = target.positions(insert.columns());
+    ScalarBinder scalars = binder.scalars(scope.in(Clause.VALUES));
+    Inserted rows =
         switch (insert.source().orElse(null)) {
-          case null -> new Result(Relation.Values.UNIT, List.of());
-          case Query.Values list -> valueLists(list, insert, positions);
-          case Query query -> selected(query, insert, positions);
+          case null -> new Inserted(Relation.Values.UNIT, new TreeMap<>());
+          case Query.Values list -> valueLists(list, insert, scalars);
+          case Query query -> selected(query, insert, scalars);
         };
-    addAction(
-        Event.INSERT, withDefaults(byPosition(positions, rows.values())), UnaryOperator.identity());
+    addAction(Event.INSERT, withDefaults(rows.values()), UnaryOperator.identity());
     Optional<Change.Conflict> conflict =
         insert.conflict().map(written -> new ConflictBinder(target, scope).bind(written));
     Optional<Change.Returning> returning = returning(List.of(), List.of());
     return finish("INSERT", rows.rows(), noVersion(), Scalars.integer(0), conflict, returning);
   }
 
-  private Result valueLists(Query.Values lists, Statement.Insert insert, List<Integer> positions) {
-    ScalarBinder scalars = binder.scalars(scope.in(Clause.VALUES));
+  /// The source of an INSERT, and the values that it supplies by the positions of their columns.
+  private record Inserted(Relation rows, SortedMap<Integer, Scalar> values) {}
+
+  private Inserted valueLists(Query.Values lists, Statement.Insert insert, ScalarBinder scalars) {
+    List<Column> all = target.newRow();
+    var columns = new TreeMap<Integer, Column>();
     var rows = new ArrayList<List<Scalar>>();
+    int width = 0;
     for (List<Expr> items : lists.rows()) {
       List<Optional<Scalar>> row = Target.row(items, scalars);
-      if (!rows.isEmpty() && row.size() != rows.getFirst().size()) {
+      if (!rows.isEmpty() && row.size() != width) {
         throw SqlState.SYNTAX_ERROR
             .error("VALUES lists must all be the same length")
             .at(lists.at());
       }
-      rows.add(converted(row, insert, positions));
+      width = row.size();
+      SortedMap<Integer, Scalar> given = target.inserted(row, insert, scalars);
+      given.keySet().forEach(position -> columns.put(position, all.get(position)));
+      rows.add(List.copyOf(given.values()));
     }
-    List<Column> all = target.newRow();
-    List<Column> columns = positions.stream().limit(rows.getFirst().size()).map(all::get).toList();
-    return Result.of(new Relation.Values(columns, rows), Collections.nCopies(columns.size(), ""));
+    return new Inserted(
+        new Relation.Values(List.copyOf(columns.values()), rows), new TreeMap<>(columns));
   }
 
-  private Result selected(Query query, Statement.Insert insert, List<Integer> positions) {
+  private Inserted selected(Query query, Statement.Insert insert, ScalarBinder scalars) {
     Result result = new QueryBinder(binder).bind(query, scope);
-    List<Scalar> row =
-        converted(result.values().stream().map(Optional::of).toList(), insert, positions);
-    return new Result(result.rows(), row.stream().map(value -> new Output("", value)).toList());
-  }
-
-  private List<Scalar> converted(
-      List<Optional<Scalar>> row, Statement.Insert insert, List<Integer> positions) {
-    if (row.size() > positions.size()) {
-      throw SqlState.SYNTAX_ERROR.error("INSERT has more expressions than target columns");
-    }
-    if (row.size() < insert.columns().size()) {
-      throw SqlState.SYNTAX_ERROR.error("INSERT has more target columns than expressions");
-    }
-    return IntStream.range(0, row.size())
-        .mapToObj(
-            i ->
-                row.get(i)
-                    .map(value -> target.explicit(positions.get(i), value, insert.overriding()))
-                    .orElseGet(() -> target.defaultOf(positions.get(i))))
-        .toList();
-  }
-
-  private static SortedMap<Integer, Scalar> byPosition(List<Integer> positions, List<Scalar> row) {
-    var given = new TreeMap<Integer, Scalar>();
-    row.forEach(value -> given.put(positions.get(given.size()), value));
-    return given;
+    return new Inserted(
+        result.rows(),
+        target.inserted(result.values().stream().map(Optional::of).toList(), insert, scalars));
   }
 
   private SortedMap<Integer, Scalar> withDefaults(SortedMap<Integer, Scalar> given) {
@@ -168,7 +152,7 @@ final class ChangeBinder {
     Optional<Change.Returning> returning = returning(others.sources(), others.rows().columns());
     addAction(
         event,
-        target.assignments(assignments, binder.scalars(inner.in(Clause.SET))),
+        target.assignments(assignments, row, binder.scalars(inner.in(Clause.SET))),
         UnaryOperator.identity());
     return finish(event.name(), rows, version, Scalars.integer(0), Optional.empty(), returning);
   }
@@ -210,7 +194,7 @@ final class ChangeBinder {
       Scalar isChosen = binder.scalars(inner).operator("=", List.of(chosen, number));
       branch
           .action()
-          .ifPresent(action -> addBranch(action, inner, value -> onlyIf(isChosen, value)));
+          .ifPresent(action -> addBranch(action, row, inner, value -> onlyIf(isChosen, value)));
     }
     choices.add(new Constant(INT4, null));
     var choice =
@@ -236,18 +220,18 @@ final class ChangeBinder {
     }
   }
 
-  private void addBranch(Statement.Action action, Scope inner, UnaryOperator<Scalar> guard) {
+  private void addBranch(Statement.Action action, List<Column> old, Scope inner, UnaryOperator<Scalar> guard) {
     ScalarBinder scalars = binder.scalars(inner.in(Clause.SET));
     switch (action) {
       case Statement.Update update ->
-          addAction(Event.UPDATE, target.assignments(update.assignments(), scalars), guard);
+          addAction(Event.UPDATE, target.assignments(update.assignments(), old, scalars), guard);
       case Statement.Insert insert -> {
-        List<Integer> positions = target.positions(insert.columns());
-        List<Scalar> row =
+        var _ = target.positions(insert.columns());
+        SortedMap<Integer, Scalar> given =
             insert.source().orElse(null) instanceof Query.Values list
-                ? converted(Target.row(list.rows().getFirst(), scalars), insert, positions)
-                : List.of();
-        addAction(Event.INSERT, withDefaults(byPosition(positions, row)), guard);
+                ? target.inserted(Target.row(list.rows().getFirst(), scalars), insert, scalars)
+                : new TreeMap<>();
+        addAction(Event.INSERT, withDefaults(given), guard);
       }
       default -> addAction(Event.DELETE, new TreeMap<>(), guard);
     }

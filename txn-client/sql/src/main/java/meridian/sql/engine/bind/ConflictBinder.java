@@ -42,7 +42,7 @@ record ConflictBinder(Target target, Scope scope) {
         scope.seeing(
             List.of(target.source(existing), target.source(List.of("excluded"), excluded)));
     SortedMap<Integer, Scalar> assigned =
-        target.assignments(written.assignments(), binder.scalars(inner.in(Clause.SET)));
+        target.assignments(written.assignments(), existing, binder.scalars(inner.in(Clause.SET)));
     Relation rows = Relation.Values.UNIT;
     if (written.where().isPresent()) {
       ScalarBinder scalars = binder.scalars(inner.in(Clause.WHERE));

@@ -1,5 +1,7 @@
 package meridian.sql.engine.bind;
 
+import meridian.sql.engine.types.VectorType;
+import meridian.sql.engine.types.Type;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
@@ -133,6 +135,8 @@ record Constructors(ScalarBinder scalars) {
       elements.add(
           element instanceof Expr.Array inner ? array(inner, cast) : scalars.bind(element));
     }
+    elements.forEach(element -> refuseVector(element.type()));
+    cast.ifPresent(target -> refuseVector(target.type()));
     boolean isNested = elements.stream().anyMatch(element -> element.type() instanceof ArrayType);
     Overload form = isNested ? Forms.STACK : Forms.ARRAY;
     if (cast.isPresent()) {
@@ -154,5 +158,12 @@ record Constructors(ScalarBinder scalars) {
         unified.values(),
         isNested ? unified.type() : unified.type().array(),
         unified.modifier());
+  }
+
+  /// PostgreSQL's vectors are arrays for most purposes, but not for constructors.
+  static void refuseVector(Type<?> type) {
+    if (type instanceof VectorType) {
+      throw SqlError.unsupported("ARRAY with the type " + type, "use an ordinary array type");
+    }
   }
 }

@@ -84,6 +84,7 @@ record FromBinder(Binder binder, Scope scope) {
       case From.Functions functions ->
           new FunctionItems(binder.scalars(scope.seeing(lateral))).bind(functions, this);
       case From.Join join -> join(join, lateral);
+      case From.UsingAlias alias -> withUsingAlias(join(alias.join(), lateral), alias);
       case From.Renamed renamed -> {
         Item join = item(renamed.join(), lateral);
         yield named(new Result(join.rows(), join.columns()), "", renamed.alias());
@@ -257,6 +258,14 @@ record FromBinder(Binder binder, Scope scope) {
         rows,
         Relation.concat(
             sources.stream().map(Source::withinJoin).toList(), List.of(Source.unnamed(columns))));
+  }
+
+  private Item withUsingAlias(Item join, From.UsingAlias alias) {
+    List<Output> shared = join.columns().subList(0, alias.join().using().size());
+    var source =
+        new Source(
+            List.of(alias.name()), shared, Optional.of(Constructors.row(shared)), false, List.of());
+    return new Item(join.rows(), together(List.of(source), join.sources()));
   }
 
   private static Scalar common(Item side, String name) {

@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
@@ -141,8 +142,11 @@ final class Grouping {
 
   /// Groups the rows. All expressions must have been rewritten.
   Relation over(Relation input) {
+    Relation rows = expanded.isEmpty() ? input : expanded.beside(input);
+    // Without keys and aggregates no row matters, and PostgreSQL computes none.
+    boolean needsRows = !keys.isEmpty() || !scope.level().aggregations.isEmpty();
     return new Relation.Aggregate(
-        expanded.isEmpty() ? input : expanded.beside(input),
+        needsRows ? rows : new Relation.Filter(rows, new Scalar.Constant(BOOL, false)),
         List.copyOf(keys),
         List.copyOf(sets),
         setNumber,

@@ -237,10 +237,12 @@ record ScalarBinder(Binder binder, Scope scope) {
     }
     Scalar value = rows.columns().getFirst();
     Type<?> type = value.type();
-    return keyword.isEmpty()
-        ? new Scalar.Subquery(Use.SINGLE, rows, value, type)
-        : new Scalar.Subquery(
-            Use.ARRAY, rows, value, type instanceof ArrayType ? type : type.array());
+    if (keyword.isEmpty()) {
+      return new Scalar.Subquery(Use.SINGLE, rows, value, type);
+    }
+    Constructors.refuseVector(type);
+    return new Scalar.Subquery(
+        Use.ARRAY, rows, value, type instanceof ArrayType ? type : type.array());
   }
 
   Relation rows(Expr.Subquery subquery) {

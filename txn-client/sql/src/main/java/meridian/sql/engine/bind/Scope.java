@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import meridian.sql.engine.types.Category;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,14 @@ record Scope(
             () ->
                 SqlState.UNDEFINED_TABLE.error(
                     "missing FROM-clause entry for table \"%s\"", name.getLast()));
+  }
+
+  /// Whether any visible item of FROM has rows of a named type, as a table has.
+  boolean hasTable() {
+    return sources.stream()
+            .flatMap(source -> source.wholeRow().stream())
+            .anyMatch(row -> row.type().category() == Category.COMPOSITE)
+        || outer.filter(Scope::hasTable).isPresent();
   }
 
   Optional<WithQuery> withQuery(String name) {

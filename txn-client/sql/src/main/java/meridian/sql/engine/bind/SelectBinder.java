@@ -1,5 +1,9 @@
 package meridian.sql.engine.bind;
 
+import meridian.sql.syntax.SqlError;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -105,13 +109,33 @@ final class SelectBinder {
 
   private List<List<Scalar>> groupingSets(Query.Select select) {
     var bound = new IdentityHashMap<Expr, Scalar>();
-    return select.groupingSets().stream()
+    List<List<Scalar>> sets = select.groupingSets().stream()
         .map(
             set ->
                 set.stream()
-                    .map(key -> bound.computeIfAbsent(key, _ -> sorting.key(key, Clause.GROUP_BY)))
-                    .toList())
-        .toList();
+                    .map(key -> bound.computeIfAbsent(key, _ -> sorting.key(key, Clause.GROUP_BY))) .toList()) .toList();
+    if (sets.size() > 1) {
+      refuseTwinKeys(bound);
+    }
+    return sets;
+  }
+
+  /// If two outputs have one value and both are keys, PostgreSQL makes only one of them NULL.
+  private void refuseTwinKeys(Map<Expr, Scalar> keys) {
+    List<Scalar> values = outputs.stream().map(Output::value).toList();
+    var spellings = new HashMap<Scalar, String>();
+    keys.forEach(
+        (key, value) -> {
+          String spelling =
+              key instanceof Expr.Name name
+                  ? name.parts().getLast()
+                  : ScalarBinder.signedNumber(key).orElse("");
+          if (!spellings.computeIfAbsent(value, _ -> spelling).equals(spelling)
+              && Collections.frequency(values, value) > 1) {
+            throw SqlError.unsupported(
+                "grouping sets over two outputs with the same expression", "group by one of them");
+          }
+        });
   }
 
   private List<Scalar> distinct(List<Order> order) {

@@ -1,5 +1,12 @@
 package meridian.sql.engine.bind;
 
+import java.util.Set;
+import meridian.sql.syntax.Token;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.Type;
+import meridian.sql.engine.functions.Overload;
+import static meridian.sql.engine.types.PseudoType.VOID;
+import static meridian.sql.engine.json.JsonbType.JSONB;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.CharType.CHAR;
 import static meridian.sql.engine.types.IntegerType.INT4;
@@ -28,6 +35,8 @@ import meridian.sql.syntax.Withdrawn;
 
 /// Binds what selects a part of a value: names of columns, fields, subscripts and `*`.
 record Selections(ScalarBinder scalars) {
+  private static final Set<String> MISSING_SYSTEM_COLUMNS = Token.words("ctid xmin xmax cmin cmax");
+
   Scalar name(List<String> parts) {
     Optional<Scalar> variable = variable(parts);
     if (variable.isEmpty()) {
@@ -103,8 +112,7 @@ record Selections(ScalarBinder scalars) {
           .or(() -> scope.findSource(parts).flatMap(Source::wholeRow))
           .orElseThrow(
               () ->
-                  Withdrawn.column(
-                      name, SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", name)));
+                  Withdrawn.column(name, undefined(name, '"' + name + '"')));
     }
     Source source =
         scope.source(scalars.binder().catalog.local(parts.subList(0, parts.size() - 1)));
@@ -113,8 +121,13 @@ record Selections(ScalarBinder scalars) {
         .or(() -> source.wholeRow().flatMap(row -> new Calls(scalars).asAttribute(name, row)))
         .orElseThrow(
             () ->
-                SqlState.UNDEFINED_COLUMN.error(
-                    "column %s does not exist", String.join(".", parts)));
+                undefined(name, String.join(".", parts)));
+  }
+
+  private SqlError undefined(String name, String shown) {
+    return MISSING_SYSTEM_COLUMNS.contains(name) && scalars.scope().hasTable()
+        ? SqlError.unsupported("the system column " + name, "identify a row by its primary key")
+        : SqlState.UNDEFINED_COLUMN.error("column %s does not exist", shown);
   }
 
   /// Returns the hidden column `tableoid`, which is NULL where an outer join has no row of the
@@ -231,7 +244,7 @@ record Selections(ScalarBinder scalars) {
 
   Scalar subscripts(Expr.Subscripts subscripts) {
     Scalar operand = Coercions.toBase(scalars.bind(subscripts.operand()));
-    if (operand.type().name().equals("jsonb")) {
+    if (operand.type().equals(JSONB)) {
       return path(operand, subscripts);
     }
     if (operand.type().equals(NAME)) {
@@ -239,48 +252,90 @@ record Selections(ScalarBinder scalars) {
         throw SqlError.unsupported("these subscripts of a name", "use substr");
       }
       return new Call(
-          Forms.BYTE_OF_NAME, CHAR, operand, subscript(subscripts.bounds().getFirst().upper(), 0));
+          Forms.BYTE_OF_NAME, CHAR, operand, subscript(subscripts.bounds().getFirst().upper().orElseThrow()));
     }
-    if (!(operand.type() instanceof ArrayType array)) {
-      throw SqlState.DATATYPE_MISMATCH.error(
-          "cannot subscript type %s because it does not support subscripting", operand.type());
-    }
-    var arguments = new ArrayList<>(List.of(operand));
-    for (Expr.Bounds bounds : subscripts.bounds()) {
-      if (subscripts.isSlice()) {
-        arguments.add(subscript(bounds.lower(), Integer.MIN_VALUE));
-      }
-      arguments.add(subscript(bounds.upper(), Integer.MAX_VALUE));
-    }
-    ArrayValue.checkDimensions(subscripts.bounds().size());
+    ArrayType array = arrayType(operand);
+    List<Scalar> arguments =
+        Relation.concat(
+            List.of(operand),
+            bounds(
+                subscripts, Scalars.integer(Integer.MIN_VALUE), Scalars.integer(Integer.MAX_VALUE)));
     return subscripts.isSlice()
         ? new Call(Forms.SLICE, arguments, array.element().array(), operand.modifier())
         : new Call(Forms.ELEMENT, arguments, array.element(), operand.modifier());
   }
 
-  private Scalar subscript(Optional<Expr> written, int omitted) {
-    return written
-        .map(
-            one ->
-                scalars.coercions().assign(scalars.bind(one), INT4, NO_MODIFIER, "array subscript"))
-        .orElse(Scalars.integer(omitted));
+  /// Returns `old`, which must not have a domain's type, with a new value at some subscripts.
+  Scalar assigned(Scalar old, Expr.Subscripts subscripts, Scalar value) {
+    Overload form;
+    Type<?> part;
+    List<Scalar> place;
+    if (old.type().equals(JSONB)) {
+      form = Forms.SET_PATH;
+      part = JSONB;
+      place = steps(subscripts);
+    } else {
+      ArrayType array = arrayType(old);
+      var omitted = new Scalar.Constant(VOID, "");
+      form = subscripts.isSlice() ? Forms.SET_SLICE : Forms.SET_ELEMENT;
+      part = subscripts.isSlice() ? array : array.element();
+      place = bounds(subscripts, omitted, omitted);
+    }
+    Scalar converted =
+        scalars.coercions().assign(value, part, old.modifier(), "a subscripted assignment");
+    return new Call(
+        form, Relation.concat(List.of(old, converted), place), old.type(), old.modifier());
+  }
+
+  private static ArrayType arrayType(Scalar operand) {
+    if (operand.type() instanceof ArrayType array) {
+      return array;
+    }
+    throw SqlState.DATATYPE_MISMATCH.error(
+        "cannot subscript type %s because it does not support subscripting", operand.type());
+  }
+
+  private List<Scalar> bounds(Expr.Subscripts subscripts, Scalar noLower, Scalar noUpper) {
+    var all = new ArrayList<Scalar>();
+    for (Expr.Bounds bounds : subscripts.bounds()) {
+      if (subscripts.isSlice()) {
+        all.add(bounds.lower().map(this::subscript).orElse(noLower));
+      }
+      all.add(bounds.upper().map(this::subscript).orElse(noUpper));
+    }
+    ArrayValue.checkDimensions(subscripts.bounds().size());
+    return all;
+  }
+
+  private Scalar subscript(Expr written) {
+    return scalars.coercions().assign(scalars.bind(written), INT4, NO_MODIFIER, "array subscript");
+  }
+
+  private Scalar path(Scalar json, Expr.Subscripts subscripts) {
+    List<Scalar> steps =
+        Scalar.map(steps(subscripts), step -> scalars.coercions().cast(step, TEXT, NO_MODIFIER));
+    return scalars.operator(
+        "#>", List.of(json, new Call(Forms.ARRAY, steps, TEXT.array(), NO_MODIFIER)));
   }
 
   /// The subscripts of a jsonb value are the steps of a path, in which a number is a key or an
   /// index.
-  private Scalar path(Scalar json, Expr.Subscripts subscripts) {
+  private List<Scalar> steps(Expr.Subscripts subscripts) {
     if (subscripts.isSlice()) {
       throw SqlState.DATATYPE_MISMATCH.error("jsonb subscript does not support slices");
     }
     var steps = new ArrayList<Scalar>();
     for (Expr.Bounds bounds : subscripts.bounds()) {
       Scalar step = scalars.bind(bounds.upper().orElseThrow());
-      if (!Casts.isImplicit(step.type(), TEXT) && !Casts.isImplicit(step.type(), INT4)) {
+      Type<?> type = Casts.isImplicit(step.type(), TEXT) ? TEXT : INT4;
+      if (!Casts.isImplicit(step.type(), type)) {
         throw SqlState.DATATYPE_MISMATCH.error("subscript type %s is not supported", step.type());
       }
-      steps.add(scalars.coercions().cast(step, TEXT, NO_MODIFIER));
+      steps.add(scalars.coercions().implicit(step, type));
     }
-    return scalars.operator(
-        "#>", List.of(json, new Call(Forms.ARRAY, steps, TEXT.array(), NO_MODIFIER)));
+    // Assignment descends through the steps recursively.
+    scalars.binder().enter(steps.size());
+    scalars.binder().leave(steps.size());
+    return steps;
   }
 }

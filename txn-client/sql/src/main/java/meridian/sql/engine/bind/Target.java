@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import java.util.function.IntFunction;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
 import java.util.ArrayList;
@@ -86,10 +87,13 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
         Access.all(table.indexes().getFirst()));
   }
 
-  int position(Expr.Name column) {
+  int named(Expr.Name column) {
     String first = column.parts().getFirst();
-    int position = table.columns().stream().map(Field::name).toList().indexOf(first);
-    if (position < 0) {
+    int position = 0;
+    while (position < table.columns().size() && !table.columns().get(position).name().equals(first)) {
+      position++;
+    }
+    if (position == table.columns().size()) {
       throw SqlState.UNDEFINED_COLUMN
           .error("column \"%s\" of relation \"%s\" does not exist", first, table.rowType().name())
           .at(column.at());
@@ -100,14 +104,20 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
     return position;
   }
 
-  /// Returns the positions of a list of columns, or of all if it is empty.
-  List<Integer> positions(List<Expr.Name> columns) {
+  private int position(Expr column) {
+    return named((Expr.Name) (column instanceof Expr.Subscripts part ? part.operand() : column));
+  }
+
+  /// Returns the positions of a list of columns, or of all if it is empty. A column is repeated for
+  /// each of its parts in the list.
+  List<Integer> positions(List<? extends Expr> columns) {
     var positions = new ArrayList<Integer>();
-    for (Expr.Name column : columns) {
+    for (Expr column : columns) {
       int position = position(column);
-      if (positions.contains(position)) {
+      int earlier = positions.indexOf(position);
+      if (earlier >= 0 && !areParts(column, columns.get(earlier))) {
         throw SqlState.DUPLICATE_COLUMN
-            .error("column \"%s\" specified more than once", column.parts().getFirst())
+            .error("column \"%s\" specified more than once", table.columns().get(position).name())
             .at(column.at());
       }
       positions.add(position);
@@ -115,6 +125,10 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
     return columns.isEmpty()
         ? IntStream.range(0, table.columns().size()).boxed().toList()
         : positions;
+  }
+
+  private static boolean areParts(Expr one, Expr other) {
+    return one instanceof Expr.Subscripts && other instanceof Expr.Subscripts;
   }
 
   /// Like [#positions], for COPY, which leaves out the generated columns.
@@ -134,9 +148,7 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
 
   /// The value of a generated column is NULL until its row is complete.
   Scalar defaultOf(int position) {
-    Field field = table.columns().get(position);
-    if (isGenerated(position)) {
-      return new Scalar.Constant(field.type(), field.modifier(), null);
+    if (isGenerated(position)) { return nullOf(position);
     }
     Scalar value = table.description().rules().get().defaults().get(position);
     return value != null ? value : assign(position, new Scalar.Constant(UNKNOWN, null));
@@ -145,7 +157,7 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
   /// Converts a value that a statement supplies for a column.
   ///
   /// @param overriding the OVERRIDING clause of an INSERT; may be empty
-  Scalar explicit(int position, Scalar value, String overriding) {
+  private Scalar explicit(int position, Scalar value, String overriding) {
     Scalar converted = assign(position, value);
     boolean isRefused = isGenerated(position);
     if (filling(position) instanceof ColumnDefinition.Filling.Identity identity) {
@@ -163,30 +175,86 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
     return converted;
   }
 
+  /// Converts a row of INSERT, and returns the values by the positions of their columns.
+  ///
+  /// @param row its empty values stand for DEFAULT
+  SortedMap<Integer, Scalar> inserted(
+      List<Optional<Scalar>> row, Statement.Insert insert, ScalarBinder scalars) {
+    List<? extends Expr> columns =
+        !insert.columns().isEmpty()
+            ? insert.columns()
+            : table.columns().stream().map(one -> new Expr.Name(0, List.of(one.name()))).toList();
+    if (row.size() > columns.size()) {
+      throw SqlState.SYNTAX_ERROR.error("INSERT has more expressions than target columns");
+    }
+    if (row.size() < insert.columns().size()) {
+      throw SqlState.SYNTAX_ERROR.error("INSERT has more target columns than expressions");
+    }
+    return assigned(columns, row, this::nullOf, insert.overriding(), scalars);
+  }
+
+  private Scalar nullOf(int position) {
+    Field field = table.columns().get(position);
+    return new Scalar.Constant(field.type(), field.modifier(), null);
+  }
+
   /// Binds SET, and returns the values by the positions of their columns.
-  SortedMap<Integer, Scalar> assignments(List<Statement.Assignment> written, ScalarBinder scalars) {
-    var columns = new ArrayList<Expr.Name>();
+  ///
+  /// @param old the row before the change
+  SortedMap<Integer, Scalar> assignments(
+      List<Statement.Assignment> written, List<Column> old, ScalarBinder scalars) {
+    var columns = new ArrayList<Expr>();
     var values = new ArrayList<Optional<Scalar>>();
     for (Statement.Assignment assignment : written) {
       columns.addAll(assignment.columns());
       values.addAll(values(assignment, scalars));
     }
+    return assigned(columns, values, old::get, "", scalars);
+  }
+
+  /// The parts of a column are assigned in order, and a domain checks only the final value.
+  private SortedMap<Integer, Scalar> assigned(
+      List<? extends Expr> columns,
+      List<Optional<Scalar>> values,
+      IntFunction<Scalar> old,
+      String overriding,
+      ScalarBinder scalars) {
     var assigned = new TreeMap<Integer, Scalar>();
-    for (int i = 0; i < columns.size(); i++) {
+    var edited = new TreeMap<Integer, Scalar>();
+    int parts = 0;
+    for (int i = 0; i < values.size(); i++) {
       int position = position(columns.get(i));
-      Scalar value =
-          values
-              .get(i)
-              .map(one -> explicit(position, one, ""))
-              .orElseGet(() -> defaultOf(position));
-      if (assigned.put(position, value) != null) {
-        binder.failLater(
-            SqlState.SYNTAX_ERROR.error(
-                "multiple assignments to same column \"%s\"",
-                table.columns().get(position).name()));
+      if (columns.get(i) instanceof Expr.Subscripts part) {
+        Scalar value =
+            values
+                .get(i)
+                .orElseThrow(
+                    () -> SqlState.FEATURE_NOT_SUPPORTED.error("cannot set an element to DEFAULT"));
+        Scalar before = edited.getOrDefault(position, Coercions.toBase(old.apply(position)));
+        binder.enter(1);
+        parts++;
+        edited.put(position, new Selections(scalars).assigned(before, part, value));
+      } else {
+        Scalar value =
+            values
+                .get(i)
+                .map(one -> explicit(position, one, overriding))
+                .orElseGet(() -> defaultOf(position));
+        putOnce(assigned, position, value);
       }
     }
+    binder.leave(parts);
+    edited.forEach(
+        (position, value) -> putOnce(assigned, position, explicit(position, value, overriding)));
     return assigned;
+  }
+
+  private void putOnce(SortedMap<Integer, Scalar> assigned, int position, Scalar value) {
+    if (assigned.put(position, value) != null) {
+      binder.failLater(
+          SqlState.SYNTAX_ERROR.error(
+              "multiple assignments to same column \"%s\"", table.columns().get(position).name()));
+    }
   }
 
   /// Returns a value for each column of an assignment, which is empty for DEFAULT.
@@ -195,8 +263,8 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
     int count = assignment.columns().size();
     List<Optional<Scalar>> values =
         switch (assignment.value()) {
-          case Expr.Default _ when count == 1 -> List.of(Optional.empty());
-          case Expr single when count == 1 -> List.of(Optional.of(scalars.bind(single)));
+          case Expr.Default _ when !assignment.isList() -> List.of(Optional.empty());
+          case Expr single when !assignment.isList() -> List.of(Optional.of(scalars.bind(single)));
           case Expr.Row row -> row(row.fields(), scalars);
           case Expr.Subquery query when query.keyword().isEmpty() -> columnsOf(query, scalars);
           default ->

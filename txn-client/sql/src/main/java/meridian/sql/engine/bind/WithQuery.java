@@ -29,6 +29,9 @@ final class WithQuery {
   private final Scope scope;
   private State state = new State.Unbound();
 
+  /// How often the text of the recursive term names the query.
+  private int selfReferences;
+
   private sealed interface State {
     record Unbound() implements State {}
 
@@ -77,7 +80,10 @@ final class WithQuery {
       case State.Bound(var fields, var query) ->
           Result.of(new Relation.Shared(columns(fields), query), names(fields));
       case State.Stepping(var fields, var previous) ->
-          Result.of(new Relation.PreviousRound(columns(fields), previous), names(fields));
+          {
+ selfReferences++;
+ yield Result.of(new Relation.PreviousRound(columns(fields), previous), names(fields));
+}
       case State.Silent _ ->
           throw SqlState.FEATURE_NOT_SUPPORTED.error(
               "WITH query \"%s\" does not have a RETURNING clause", written.name());
@@ -182,7 +188,10 @@ final class WithQuery {
           }
         });
     if (users.size() > 1) {
-      throw misplaced("more than once");
+      throw selfReferences > 1
+          ? misplaced("more than once")
+          : SqlError.unsupported(
+              "reading a recursive reference twice through WITH", "read the inner query once");
     }
     for (Relation user : users) {
       boolean isAllowed =

@@ -34,6 +34,7 @@ final class ArrayFunctions {
   static void declare(Rows rows) {
     rows.polymorphicComparisons(ANYARRAY);
     rows.minAndMax(ANYARRAY);
+    rows.function("width_bucket", ANYCOMPATIBLE, ARRAY).computes(INT4, ArrayFunctions::bucket);
     rows.operator("@>", ANYARRAY, ANYARRAY)
         .computes(BOOL, call -> found(call, 1, 0).allMatch(found -> found));
     rows.operator("<@", ANYARRAY, ANYARRAY)
@@ -304,5 +305,28 @@ final class ArrayFunctions {
                 IntStream.range(0, one.length())
                     .map(i -> isReversed ? one.upper() - i : one.lower() + i))
         .iterator();
+  }
+
+  /// Returns the number of sorted thresholds that a value has reached.
+  private static int bucket(Call call) {
+    ArrayValue thresholds = call.get(1, ARRAY);
+    if (thresholds.dimensions().size() > 1) {
+      throw SqlState.ARRAY_SUBSCRIPT_ERROR.error("thresholds must be one-dimensional array");
+    }
+    if (thresholds.elements().stream().anyMatch(Objects::isNull)) {
+      throw SqlState.NULL_VALUE_NOT_ALLOWED.error("thresholds array must not contain NULLs");
+    }
+    Type<Object> type = call.type(0);
+    Members.checkComparable(type);
+    int low = 0;
+    for (int high = thresholds.size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (Members.compare(type, call.value(0), thresholds.elements().get(middle)) < 0) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
   }
 }

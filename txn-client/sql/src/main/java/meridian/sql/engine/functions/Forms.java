@@ -76,6 +76,15 @@ public final class Forms {
   /// Takes an array, and the lower and upper bound for each dimension.
   public static final Overload SLICE = general("slice", ArrayShapes::slice);
 
+  /// Takes an array, a new element and its subscripts, and returns the changed array.
+  public static final Overload SET_ELEMENT = lax("set element", PartAssignments::element);
+
+  /// Like [#SET_ELEMENT], with the bounds of a [#SLICE]. An omitted bound is a `void`.
+  public static final Overload SET_SLICE = lax("set slice", PartAssignments::slice);
+
+  /// Like [#SET_ELEMENT], for a `jsonb` value, whose subscripts are integers or texts.
+  public static final Overload SET_PATH = lax("set path", PartAssignments::path);
+
   /// A subscript of a name, which is an array of 64 bytes that starts at 0.
   public static final Overload BYTE_OF_NAME =
       strict(

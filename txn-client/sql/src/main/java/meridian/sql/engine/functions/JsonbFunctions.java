@@ -50,14 +50,21 @@ final class JsonbFunctions {
     rows.function("jsonb_contains", JSONB, JSONB).computes(BOOL, call -> contains(call, 0, 1));
     rows.function("jsonb_contained", JSONB, JSONB).computes(BOOL, call -> contains(call, 1, 0));
 
+    Body.Binary<Jsonb, String, Jsonb> withoutKey =
+        (json, key) -> JsonbEdit.without(json, List.of(key));
+    Body.Binary<Jsonb, ArrayValue, Jsonb> withoutKeys =
+        (json, keys) -> JsonbEdit.without(json, texts(flat(keys)));
+    Body.Binary<Jsonb, Integer, Jsonb> withoutIndex = JsonbEdit::without;
+    Body.General<Jsonb> withoutPath = call -> edit(call, JsonbEdit.DELETE, Jsonb.NULL);
     rows.operator("||", JSONB, JSONB).returns(JSONB, JsonbEdit::concat);
-    rows.operator("-", JSONB, TEXT)
-        .returns(JSONB, (json, key) -> JsonbEdit.without(json, List.of(key)));
-    rows.operator("-", JSONB, path)
-        .returns(JSONB, (json, keys) -> JsonbEdit.without(json, texts(flat(keys))));
-    rows.operator("-", JSONB, INT4).returns(JSONB, (json, index) -> JsonbEdit.without(json, index));
-    rows.operator("#-", JSONB, path)
-        .computes(JSONB, call -> edit(call, JsonbEdit.DELETE, Jsonb.NULL));
+    rows.operator("-", JSONB, TEXT).returns(JSONB, withoutKey);
+    rows.operator("-", JSONB, path).returns(JSONB, withoutKeys);
+    rows.operator("-", JSONB, INT4).returns(JSONB, withoutIndex);
+    rows.operator("#-", JSONB, path).computes(JSONB, withoutPath);
+    rows.function("jsonb_concat", JSONB, JSONB).returns(JSONB, JsonbEdit::concat);
+    rows.function("jsonb_delete", JSONB, TEXT).returns(JSONB, withoutKey);
+    rows.function("jsonb_delete", JSONB, INT4).returns(JSONB, withoutIndex);
+    rows.function("jsonb_delete_path", JSONB, path).computes(JSONB, withoutPath);
     rows.function("jsonb_set", JSONB, path, JSONB, BOOL)
         .computes(JSONB, call -> set(call, call.get(2, JSONB)))
         .named("jsonb_in", "path", "replacement", "create_if_missing")

@@ -1,5 +1,7 @@
 package meridian.sql.engine.json;
 
+import meridian.sql.engine.types.ArrayValue;
+import java.util.Collections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -50,12 +52,7 @@ public enum JsonbEdit {
     if (target.kind() != Kind.ARRAY) {
       return target;
     }
-    int index =
-        Json.index(step)
-            .orElseThrow(
-                () ->
-                    SqlState.INVALID_TEXT_REPRESENTATION.error(
-                        "path element at position %d is not an integer: \"%s\"", level + 1, step));
+    int index = index(step, level);
     var elements = new ArrayList<>(target.values());
     int position = index < 0 ? elements.size() + index : index;
     if (position < 0 || position >= elements.size()) {
@@ -71,6 +68,47 @@ public enum JsonbEdit {
     } else {
       elements.set(position, value);
     }
+    return Jsonb.array(elements);
+  }
+
+  private static int index(String step, int level) {
+    return Json.index(step)
+        .orElseThrow(
+            () ->
+                SqlState.INVALID_TEXT_REPRESENTATION.error(
+                    "path element at position %d is not an integer: \"%s\"", level + 1, step));
+  }
+
+  /// Assigns to subscripts. Unlike the other changes, it creates the missing steps of the path, and
+  /// pads arrays with nulls.
+  public static Jsonb assign(Jsonb target, List<String> path, Jsonb value) {
+    return assign(target, path, 0, value);
+  }
+
+  /// @param target absent if the path has left the document
+  private static Jsonb assign(@Nullable Jsonb target, List<String> path, int level, Jsonb value) {
+    if (level == path.size()) {
+      return value;
+    }
+    String step = path.get(level);
+    if (target == null ? Json.index(step).isEmpty() : target.kind() == Kind.OBJECT) {
+      Jsonb object = target == null ? Jsonb.object(List.of()) : target;
+      return with(object, step, assign(object.get(step), path, level + 1, value));
+    }
+    if (target != null) {
+      requireContainer(target);
+    }
+    var elements = new ArrayList<Jsonb>(target == null ? List.of() : target.values());
+    int index = index(step, level);
+    int position = index >= 0 ? index : target == null ? 0 : elements.size() + index;
+    if (position < 0) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error(
+          "path element at position %d is out of range: %d", level + 1, index);
+    }
+    Jsonb old = position < elements.size() ? elements.get(position) : null;
+    int missing = Math.max(0, ArrayValue.checkSize(position + 1L) - elements.size());
+    elements.addAll(Collections.nCopies(missing, Jsonb.NULL));
+    elements.set(position, assign(old, path, level + 1, value));
     return Jsonb.array(elements);
   }
 

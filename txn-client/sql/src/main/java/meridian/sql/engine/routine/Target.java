@@ -1,5 +1,6 @@
 package meridian.sql.engine.routine;
 
+import meridian.sql.engine.functions.ArrayEdits;
 import static meridian.sql.engine.types.IntegerType.INT4;
 
 import java.util.Arrays;
@@ -87,7 +88,6 @@ record Target(Variable variable, List<String> fields, Optional<Sql> subscript) {
     return new RecordValue(all, Arrays.asList(values));
   }
 
-  /// The array grows to include the element, and the elements between are NULL.
   private ArrayValue withElement(
       Field whole, @Nullable Object before, Constant value, Activation call) {
     if (!(whole.type().base() instanceof ArrayType type)) {
@@ -103,15 +103,6 @@ record Target(Variable variable, List<String> fields, Optional<Sql> subscript) {
     int modifier =
         whole.type() instanceof DomainType<?> domain ? domain.baseModifier() : whole.modifier();
     Object element = call.convert(value, new Field("", type.element(), modifier));
-    if (old.dimensions().size() > 1) {
-      throw SqlState.ARRAY_SUBSCRIPT_ERROR.error("wrong number of array subscripts");
-    }
-    int oldLower = old.isEmpty() ? index : old.dimensions().getFirst().lower();
-    int lower = Math.min(oldLower, index);
-    int size = ArrayValue.checkSize(Math.max((long) oldLower + old.size(), index + 1L) - lower);
-    @Nullable Object[] elements = new Object[size];
-    System.arraycopy(old.elements().toArray(), 0, elements, oldLower - lower, old.size());
-    elements[index - lower] = element;
-    return new ArrayValue(List.of(new ArrayValue.Dimension(lower, size)), Arrays.asList(elements));
+    return ArrayEdits.withElement(old, List.of(index), element);
   }
 }

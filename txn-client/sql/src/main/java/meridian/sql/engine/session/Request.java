@@ -73,7 +73,7 @@ sealed interface Request {
   record CopyIn(From.Table table, List<Expr.Name> columns, CopyOptions options)
       implements Request {}
 
-  /// @param table present if it copies all stored columns of a table
-  record CopyOut(Data query, Optional<List<String>> table, CopyOptions options)
+  /// @param table absent if the query is the user's
+  record CopyOut(Data query, Optional<List<String>> table, boolean listsColumns, CopyOptions options)
       implements Request {}
 }

@@ -226,7 +226,7 @@ final class RequestParser {
       Request.Data query = data(close);
       in.expect(")");
       in.expect("TO");
-      return new Request.CopyOut(query, Optional.empty(), options());
+      return new Request.CopyOut(query, Optional.empty(), false, options());
     }
     in.refuse("BINARY", "write WITH (FORMAT binary)");
     var table = new From.Table(in.offset(), in.qualifiedName(), new From.Alias(Optional.empty()));
@@ -236,7 +236,7 @@ final class RequestParser {
     }
     return new Request.CopyOut(
         Copy.queryOf(table, columns),
-        Optional.of(table.name()).filter(_ -> columns.isEmpty()),
+        Optional.of(table.name()), !columns.isEmpty(),
         options());
   }
 

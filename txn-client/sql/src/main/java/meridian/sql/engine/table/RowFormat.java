@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import java.util.function.BooleanSupplier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -36,8 +37,8 @@ final class RowFormat {
     return isNumbered;
   }
 
-  StoredRow encode(Value suffix, @Nullable Object[] values) {
-    var out = new TupleWriter();
+  StoredRow encode(Value suffix, @Nullable Object[] values, BooleanSupplier isUpgraded) {
+ var out = new TupleWriter(isUpgraded);
     if (isNumbered) {
       out.raw(suffix.unsafeBytes());
     }

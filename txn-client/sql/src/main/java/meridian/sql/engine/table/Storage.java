@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +47,7 @@ public final class Storage {
       Optional<RowLocks> locks,
       DeferredChecks deferred,
       long home,
-      Footprint footprint,
-      WriteLog log) {}
+      Footprint footprint, WriteLog log, BooleanSupplier isUpgraded) {}
 
   /// The first entries of a range.
   ///
@@ -87,7 +87,7 @@ public final class Storage {
     locks.ifPresent(all -> all.beginRun(footprint));
     cost.countRun();
     return new Storage(
-        new Run(requests, writer, locks, deferred, home, footprint, log), 0, Purpose.QUERY);
+        new Run(requests, writer, locks, deferred, home, footprint, log, askedOnce(kv)), 0, Purpose.QUERY);
   }
 
   /// Begins a query of any size. It keeps nothing that it has read.
@@ -103,9 +103,18 @@ public final class Storage {
             new DeferredChecks(),
             home,
             new Footprint(Set.of(), UnaryOperator.identity()),
-            new WriteLog()),
-        0,
+            new WriteLog(), askedOnce(kv)), 0,
         Purpose.QUERY);
+  }
+
+  private static BooleanSupplier askedOnce(Database kv) {
+    boolean[] isUpgraded = {false};
+    return () -> isUpgraded[0] = isUpgraded[0] || kv.isUpgraded();
+  }
+
+  /// Whether the cluster can no longer be rolled back. Finding that out takes a round trip.
+  boolean isUpgraded() {
+    return run.isUpgraded().getAsBoolean();
   }
 
   /// Begins a nested command, which sees all writes so far.

@@ -148,7 +148,7 @@ public sealed class ArrayType extends Type<ArrayValue> permits VectorType {
 
   @Override
   public void store(TupleWriter out, ArrayValue value, int modifier) {
-    out.bytes(stored(value, (tuple, item) -> element.store(tuple, item, modifier)));
+    write(out, value, (tuple, item) -> element.store(tuple, item, modifier));
   }
 
   /// A NULL element sorts first in a key, but last in [#compare].
@@ -159,16 +159,22 @@ public sealed class ArrayType extends Type<ArrayValue> permits VectorType {
 
   @Override
   public void storeKey(TupleWriter out, ArrayValue value, int modifier) {
-    out.bytes(stored(value, (tuple, item) -> element.storeKey(tuple, item, NO_MODIFIER)));
+    write(out, value, (tuple, item) -> element.storeKey(tuple, item, NO_MODIFIER));
   }
 
-  private static byte[] stored(ArrayValue value, BiConsumer<TupleWriter, Object> store) {
+  /// The dimensions precede the elements, unless the array is a plain list that starts at 1.
+  private static void write(
+      TupleWriter out, ArrayValue value, BiConsumer<TupleWriter, Object> store) {
+    var tuple = new TupleWriter(out::allowsNewForms);
     if (!value.isEmpty() && !value.dimensions().equals(List.of(new Dimension(1, value.size())))) {
-      throw SqlError.unsupported(
-          "storing an array with several dimensions or a lower bound other than 1",
-          "store it as jsonb or text");
+      if (!out.allowsNewForms()) {
+        throw SqlError.unsupported(
+            "storing an array with several dimensions or a lower bound other than 1 during an upgrade",
+            "run `meridian admin upgrade finish` first");
+      }
+      tuple.beyond().integer(value.dimensions().size());
+      value.dimensions().forEach(one -> tuple.integer(one.lower()).integer(one.length()));
     }
-    var tuple = new TupleWriter();
     for (Object item : value.elements()) {
       if (item == null) {
         tuple.nullValue();
@@ -176,15 +182,20 @@ public sealed class ArrayType extends Type<ArrayValue> permits VectorType {
         store.accept(tuple, item);
       }
     }
-    return tuple.toBytes();
+    out.bytes(tuple.toBytes());
   }
 
   @Override
   public ArrayValue load(TupleReader in, int modifier) {
+    var tuple = new TupleReader(in.bytes());
+    var dimensions = new ArrayList<Dimension>();
+    for (long left = tuple.skipIfBeyond() ? tuple.integer() : 0; left > 0; left--) {
+      dimensions.add(new Dimension((int) tuple.integer(), (int) tuple.integer()));
+    }
     var elements = new ArrayList<@Nullable Object>();
-    for (var tuple = new TupleReader(in.bytes()); !tuple.isAtEnd(); ) {
+    while (!tuple.isAtEnd()) {
       elements.add(tuple.skipIfNull() ? null : element.load(tuple, modifier));
     }
-    return ArrayValue.of(elements);
+    return dimensions.isEmpty() ? ArrayValue.of(elements) : new ArrayValue(dimensions, elements);
   }
 }

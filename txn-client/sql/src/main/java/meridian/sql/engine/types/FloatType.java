@@ -168,10 +168,14 @@ public final class FloatType<T extends Number> extends Type<T> {
 
   @Override
   public void store(TupleWriter out, T value, int modifier) {
+    double number = value.doubleValue();
+    if (Double.compare(number, -0.0) == 0 && !out.allowsNewForms()) {
+      number = 0;
+    }
     if (isSingle()) {
-      out.real(value.floatValue());
+      out.real((float) number);
     } else {
-      out.real(value.doubleValue());
+      out.real(number);
     }
   }
 

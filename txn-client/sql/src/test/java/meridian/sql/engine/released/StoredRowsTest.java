@@ -224,4 +224,19 @@ class StoredRowsTest {
         outside.stream().anyMatch(key -> key.endsWith("a\0\0")), "the gap after 'a' is validated");
     assertFalse(outside.stream().anyMatch(key -> key.contains("secret")));
   }
+
+  @Test
+  void newFormsOfValuesWaitForTheEndOfTheUpgrade() {
+    try (var store = new ReleasedStore("rows")) {
+      store.client.each("CREATE TABLE shapes (a int[], z float8)");
+      assertTrue(store.client.outcome("INSERT INTO shapes VALUES ('{{1},{2}}', 1)").isRefusal());
+      store.client.each("INSERT INTO shapes VALUES ('{1}', '-0')");
+      assertEquals("0", store.client.rows("SELECT z FROM shapes"));
+
+      store.finishUpgrade();
+      store.client.each("UPDATE shapes SET a[0] = 5, z = '-0'");
+      assertEquals("[0:1]={5,1} -0", store.client.rows("SELECT a::text || ' ' || z FROM shapes"));
+      assertEquals(List.of(), store.problems("shapes"));
+    }
+  }
 }
