@@ -248,7 +248,33 @@ public sealed interface Definition {
     }
   }
 
-  /// An enum or a domain. They share one namespace.
+  /// A composite type. No column has it, so no stored row depends on its attributes.
+  record CompositeType(long number, String name, List<Attribute> attributes) implements UserType {
+    /// @param type a built-in type with its modifier, or a qualified name as in a signature
+    public record Attribute(String name, String type) {}
+
+    public CompositeType {
+      attributes = List.copyOf(attributes);
+    }
+
+    public List<String> types() {
+      return attributes.stream().map(Attribute::type).toList();
+    }
+
+    public CompositeType mapTypes(UnaryOperator<String> change) {
+      return new CompositeType(
+          number,
+          name,
+          attributes.stream().map(one -> new Attribute(one.name, change.apply(one.type))).toList());
+    }
+
+    @Override
+    public UserType identified(long otherNumber, String otherName) {
+      return new CompositeType(otherNumber, otherName, attributes);
+    }
+  }
+
+  /// An enum, a domain or a composite type. They share one namespace.
   sealed interface UserType extends Auxiliary {
     Pattern CALL = Pattern.compile("MERIDIAN_(?:ENUM\\w*|DOMAIN)\\((U&)?('(?:[^']|'')*+')");
 

@@ -46,6 +46,7 @@ final class DefinitionCodec {
   private static final int TRIGGER = 10;
   private static final int TABLESPACE = 11;
   private static final int COMMENT = 12;
+  private static final int COMPOSITE = 13;
 
   private static final int COPIES = 1;
   private static final int BY_COLUMN = 2;
@@ -88,6 +89,10 @@ final class DefinitionCodec {
         writeAll(out, type.labels(), out::text);
       }
 
+      case Definition.CompositeType type -> {
+        out.text("type " + type.name()).integer(COMPOSITE).text(type.name());
+        writeAll(out, type.attributes(), one -> out.text(one.name()).text(one.type()));
+      }
       case Definition.Domain domain -> {
         out.text("type " + domain.name())
             .integer(DOMAIN)
@@ -301,6 +306,11 @@ final class DefinitionCodec {
                   Definition.Tablespace.State.valueOf(in.text()));
           case SCHEMA -> new Definition.Schema(number, in.text());
           case ENUM -> new Definition.EnumType(number, in.text(), readAll(in, in::text));
+          case COMPOSITE ->
+              new Definition.CompositeType(
+                  number,
+                  in.text(),
+                  readAll(in, () -> new Definition.CompositeType.Attribute(in.text(), in.text())));
           case DOMAIN ->
               new Definition.Domain(
                   number,

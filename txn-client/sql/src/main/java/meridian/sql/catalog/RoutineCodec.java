@@ -16,6 +16,12 @@ final class RoutineCodec {
         out, source.parameters(), one -> out.text(one.name()).text(one.type()));
     out.text(source.result()).bool(source.isSql()).text(source.body());
     out.text(source.volatility().name()).bool(source.isStrict()).text(function.comment());
+    if (!source.parameters().stream().allMatch(FunctionSource.Parameter::isPlain)) {
+      for (FunctionSource.Parameter one : source.parameters()) {
+        out.text(one.mode().name());
+        one.initial().ifPresentOrElse(out::text, out::nullValue);
+      }
+    }
   }
 
   static Definition.Routine function(long number, TupleReader in) {
@@ -28,7 +34,17 @@ final class RoutineCodec {
             in.text(),
             FunctionSource.Volatility.valueOf(in.text()),
             in.bool());
-    return new Definition.Routine(number, name, source, in.text());
+    String comment = in.text();
+    return new Definition.Routine(
+        number, name, in.isAtEnd() ? source : source.mapParameters(one -> completed(one, in)), comment);
+  }
+
+  private static FunctionSource.Parameter completed(FunctionSource.Parameter plain, TupleReader in) {
+    return new FunctionSource.Parameter(
+        plain.name(),
+        plain.type(),
+        FunctionSource.Mode.valueOf(in.text()),
+        DefinitionCodec.optional(in, in::text));
   }
 
   static void write(TupleWriter out, Definition.Trigger trigger) {

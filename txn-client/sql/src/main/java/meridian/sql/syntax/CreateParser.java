@@ -219,10 +219,25 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
 
   private Statement type() {
     List<String> name = in.qualifiedName();
-    if (!in.take("AS", "ENUM")) {
-      throw SqlError.unsupported("a type other than an enum", "use a table, a domain or jsonb")
+    if (in.take("AS", "ENUM")) {
+      return new SchemaStatement.CreateEnum(name, in.enclosedList(in::string));
+    }
+    if (!in.is("AS", "(")) {
+      throw SqlError.unsupported(
+              "a type other than an enum or a composite type", "use a domain or jsonb")
           .at(in.offset());
     }
-    return new SchemaStatement.CreateEnum(name, in.enclosedList(in::string));
+    in.expect("AS");
+    return new SchemaStatement.CreateComposite(name, in.enclosedList(this::attribute));
+  }
+
+  private TableElement.Column attribute() {
+    return new TableElement.Column(
+        in.name(),
+        TypeName.parse(in),
+        common.elements().collation(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of());
   }
 }

@@ -1,5 +1,7 @@
 package meridian.sql.syntax;
 
+import meridian.sql.syntax.FunctionSource.Parameter;
+import meridian.sql.syntax.FunctionSource.Mode;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +17,7 @@ record FunctionParser(Tokens in) {
   /// Reads from after CREATE FUNCTION.
   Statement function(boolean replaces) {
     List<String> name = in.qualifiedName();
-    List<FunctionSource.Parameter> parameters = in.enclosedList(this::parameter);
+    List<Parameter> parameters = in.enclosedList(this::parameter);
     Optional<String> result =
         in.is("RETURNS", "NULL") ? Optional.empty() : in.after("RETURNS", this::result);
     var options = new HashMap<String, String>();
@@ -43,12 +45,19 @@ record FunctionParser(Tokens in) {
         replaces,
         new FunctionSource(
             parameters,
-            result.orElseThrow(
-                () -> new SqlError("42P13", "function result type must be specified")),
+            result.orElseGet(() -> resultOf(parameters)),
             language.equals("sql"),
             body,
             volatility,
             isStrict));
+  }
+
+  private static String resultOf(List<Parameter> parameters) {
+    List<Parameter> outputs = parameters.stream().filter(Parameter::isOutput).toList();
+    if (outputs.isEmpty()) {
+      throw new SqlError("42P13", "function result type must be specified");
+    }
+    return outputs.size() == 1 ? outputs.getFirst().type() : FunctionTypes.RECORD;
   }
 
   private String result() {
@@ -93,34 +102,37 @@ record FunctionParser(Tokens in) {
   }
 
   /// Reads the list after RETURNS TABLE.
-  List<FunctionSource.Parameter> columns() {
-    return in.enclosed(() -> in.list(() -> new FunctionSource.Parameter(in.label(), type())));
+  List<Parameter> columns() {
+    return in.enclosed(
+        () -> in.list(() -> new Parameter(in.label(), type(), Mode.OUT, Optional.empty())));
   }
 
-  private FunctionSource.Parameter parameter() {
-    String name = parameterName();
-    String type = type();
-    if (in.is("DEFAULT") || in.is("=")) {
-      throw SqlError.unsupported("a parameter's DEFAULT", "add a function without that parameter");
+  private Parameter parameter() {
+    Parameter parameter = withoutDefault();
+    if (in.takeAny("DEFAULT", "=").isEmpty()) {
+      return parameter;
     }
-    return new FunctionSource.Parameter(name, type);
+    int start = in.index();
+    var _ = StatementParser.expression(in);
+    return parameter.with(Optional.of(in.textSince(start)));
   }
 
   /// Only the end of a parameter shows whether its first word is its name.
-  private String parameterName() {
-    mode();
+  private Parameter withoutDefault() {
+    Optional<Mode> before = mode();
     int start = in.index();
     TypeName.parse(in);
     boolean isNamed = !in.peek().isAny(AFTER_PARAMETER);
     in.seek(start);
     String name = isNamed ? in.label() : "";
-    mode();
-    return name;
+    Mode mode = before.or(this::mode).orElse(Mode.IN);
+    return new Parameter(name, type(), mode, Optional.empty());
   }
 
-  private void mode() {
-    in.take("IN");
-    List.of("OUT", "INOUT", "VARIADIC").forEach(mode -> in.refuse(mode, MANUAL));
+  private Optional<Mode> mode() {
+    return Optional.of(in.takeAny("IN OUT", "IN", "OUT", "INOUT", "VARIADIC"))
+        .filter(words -> !words.isEmpty())
+        .map(words -> Mode.valueOf(words.replace(" ", "")));
   }
 
   private String type() {
@@ -139,11 +151,10 @@ record FunctionParser(Tokens in) {
       return Optional.empty();
     }
     return Optional.of(
-        in.enclosedList(
-            () -> {
-              var _ = parameterName();
-              return TypeName.parse(in);
-            }));
+        in.enclosedList(this::withoutDefault).stream()
+            .filter(Parameter::isInput)
+            .map(one -> TypeName.parse(new Tokens(Lexer.tokens(one.type()))))
+            .toList());
   }
 
   /// Reads from after CREATE TRIGGER.

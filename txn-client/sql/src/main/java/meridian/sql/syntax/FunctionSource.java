@@ -1,12 +1,15 @@
 package meridian.sql.syntax;
 
+import java.util.stream.Stream;
+import java.util.Optional;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// A function as CREATE FUNCTION defines it. Its types are [FunctionTypes].
 ///
-/// @param result a type, or for a set, `SETOF type` or `TABLE(name type, ...)`
+/// @param parameters the inputs and the outputs, in the order of their declaration
+/// @param result a type, which is `record` for several outputs, or for a set, `SETOF type` or `TABLE(name type, ...)`
 /// @param isSql whether its language is SQL, rather than PL/pgSQL
 /// @param isStrict whether a NULL argument gives NULL without a call
 public record FunctionSource(
@@ -20,7 +23,37 @@ public record FunctionSource(
   private static final String TABLE = "TABLE(";
 
   /// A parameter, whose name is empty if it has only a number.
-  public record Parameter(String name, String type) {}
+  ///
+  /// @param initial the expression after DEFAULT, which names none of the user's objects
+  public record Parameter(String name, String type, Mode mode, Optional<String> initial) {
+    public Parameter(String name, String type) {
+      this(name, type, Mode.IN, Optional.empty());
+    }
+
+    public boolean isInput() {
+      return mode != Mode.OUT;
+    }
+
+    public boolean isOutput() {
+      return mode == Mode.OUT || mode == Mode.INOUT;
+    }
+
+    public boolean isPlain() {
+      return mode == Mode.IN && initial.isEmpty();
+    }
+
+    public Parameter with(Optional<String> otherInitial) {
+      return new Parameter(name, type, mode, otherInitial);
+    }
+  }
+
+  /// How a parameter is passed. The names are stored.
+  public enum Mode {
+    IN,
+    OUT,
+    INOUT,
+    VARIADIC
+  }
 
   /// What a function may do. The names are stored.
   public enum Volatility {
@@ -56,13 +89,19 @@ public record FunctionSource(
 
   /// Returns a copy with the names of its parameters changed.
   public FunctionSource mapNames(UnaryOperator<String> change) {
-    List<Parameter> renamed =
-        parameters.stream().map(one -> new Parameter(change.apply(one.name), one.type)).toList();
-    return new FunctionSource(renamed, result, isSql, body, volatility, isStrict);
+    return mapParameters(
+        one -> new Parameter(change.apply(one.name), one.type, one.mode, one.initial));
+  }
+
+  public FunctionSource mapParameters(UnaryOperator<Parameter> change) {
+    List<Parameter> changed = parameters.stream().map(change).toList();
+    return new FunctionSource(changed, result, isSql, body, volatility, isStrict);
   }
 
   private static List<Parameter> mapTypes(List<Parameter> all, UnaryOperator<String> change) {
-    return all.stream().map(one -> new Parameter(one.name, change.apply(one.type))).toList();
+    return all.stream()
+        .map(one -> new Parameter(one.name, change.apply(one.type), one.mode, one.initial))
+        .toList();
   }
 
   static String setOf(String type) {
@@ -100,8 +139,36 @@ public record FunctionSource(
     return !result.equals(FunctionTypes.VOID);
   }
 
+  public List<Parameter> inputs() {
+    return parameters.stream().filter(Parameter::isInput).toList();
+  }
+
+  /// The output parameters, or the columns after RETURNS TABLE.
+  public List<Parameter> outputs() {
+    return declared().stream().filter(Parameter::isOutput).toList();
+  }
+
+  /// The parameters, and after them the columns of RETURNS TABLE.
+  public List<Parameter> declared() {
+    return Stream.concat(parameters.stream(), resultColumns().stream()).toList();
+  }
+
+  /// The types of the inputs, which identify the function among those of its name.
   public List<String> types() {
-    return parameters.stream().map(Parameter::type).toList();
+    return inputs().stream().map(Parameter::type).toList();
+  }
+
+  /// The types of all parameters and of the result.
+  public List<String> allTypes() {
+    return Stream.concat(parameters.stream().map(Parameter::type), resultTypes().stream()).toList();
+  }
+
+  public List<String> defaults() {
+    return parameters.stream().flatMap(one -> one.initial.stream()).toList();
+  }
+
+  public boolean isVariadic() {
+    return parameters.stream().anyMatch(one -> one.mode == Mode.VARIADIC);
   }
 
   public boolean isTrigger() {
@@ -113,14 +180,14 @@ public record FunctionSource(
   }
 
   /// The parameters as they are declared.
-  ///
-  /// @param type prints a type
-  public String arguments(UnaryOperator<String> type) {
+  public String arguments() {
     return parameters.stream()
         .map(
             one ->
-                (one.name.isEmpty() ? "" : Identifiers.quotedIfNeeded(one.name) + " ")
-                    + type.apply(one.type))
+                (one.mode == Mode.IN ? "" : one.mode + " ")
+                    + (one.name.isEmpty() ? "" : Identifiers.quotedIfNeeded(one.name) + " ")
+                    + one.type
+                    + one.initial.map(value -> " DEFAULT " + value).orElse(""))
         .collect(Collectors.joining(", "));
   }
 
@@ -134,7 +201,7 @@ public record FunctionSource(
     return "CREATE OR REPLACE FUNCTION %s(%s)\n RETURNS %s\n LANGUAGE %s\n%sAS %s$%s%6$s$"
         .formatted(
             name,
-            arguments(type -> type),
+            arguments(),
             result,
             isSql ? "sql" : "plpgsql",
             words.isEmpty() ? "" : words + "\n",

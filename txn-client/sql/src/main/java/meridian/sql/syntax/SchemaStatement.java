@@ -103,6 +103,10 @@ public sealed interface SchemaStatement extends Statement {
   /// CREATE TYPE ... AS ENUM.
   record CreateEnum(List<String> name, List<String> labels) implements SchemaStatement {}
 
+  /// CREATE TYPE ... AS with attributes.
+  record CreateComposite(List<String> name, List<TableElement.Column> attributes)
+      implements SchemaStatement {}
+
   /// ALTER TYPE ... ADD VALUE.
   record AddLabel(
       List<String> type,

@@ -57,7 +57,8 @@ record Calls(ScalarBinder scalars) {
   private Scalar resolve(Expr.Call call) {
     Arguments arguments = arguments(call);
     List<String> name = Relation.concat(call.qualifier(), List.of(call.name()));
-    List<Candidate> candidates = candidates(name, arguments);
+    List<Candidate> all = candidates(name, arguments);
+    List<Candidate> candidates = Overloads.distinct(all);
     Optional<Candidate> exact = Overloads.exact(candidates, arguments.types());
     if (arguments.values().size() == 1
         && arguments.names().isEmpty()
@@ -74,6 +75,7 @@ record Calls(ScalarBinder scalars) {
     Candidate chosen =
         exact.orElseGet(
             () -> Overloads.best(Kind.FUNCTION, call.name(), candidates, arguments.types()));
+    Overloads.requireUnique(chosen, all, arguments.types());
     return castFunction(chosen, arguments)
         .orElseGet(() -> complete(call, apply(chosen, arguments)));
   }
@@ -81,7 +83,7 @@ record Calls(ScalarBinder scalars) {
   /// Binds `value.name` as `name(value)`, if there is such a function.
   Optional<Scalar> asAttribute(String name, Scalar value) {
     var arguments = new Arguments(List.of(value), List.of(), false);
-    List<Candidate> candidates = candidates(List.of(name), arguments);
+    List<Candidate> candidates = Overloads.distinct(candidates(List.of(name), arguments));
     if (candidates.stream().noneMatch(one -> one.accepts(arguments.types()))) {
       return asCast(List.of(name), value);
     }
@@ -130,17 +132,14 @@ record Calls(ScalarBinder scalars) {
     Map<Boolean, List<Overload>> byUser =
         binder.catalog.functions(name).stream()
             .collect(Collectors.partitioningBy(row -> row.body() instanceof Body.UserDefined));
-    return Overloads.distinct(
-        Stream.of(byUser.get(false), builtIn, byUser.get(true))
+    return Stream.of(byUser.get(false), builtIn, byUser.get(true))
             .flatMap(List::stream)
             .filter(row -> row.kind() == Kind.FUNCTION)
             .flatMap(
                 row ->
                     Candidate.of(
                         row, arguments.values().size(), arguments.names(), arguments.hasVariadic())
-                        .stream())
-            .toList());
-  }
+                        .stream()) .toList(); }
 
   /// Binds `type(value)` as a cast, if that needs no function.
   private Optional<Scalar> asCast(List<String> name, Scalar value) {
@@ -186,7 +185,7 @@ record Calls(ScalarBinder scalars) {
   }
 
   private Scalar.Call apply(Candidate chosen, Arguments arguments) {
-    Scalar.Call call = scalars.inlined(chosen.apply(arguments.values(), scalars.coercions()));
+    Scalar.Call call = scalars.inlined(withDefaults(chosen, arguments.values()));
     Overload function = call.function();
     if (!arguments.hasVariadic()
         || !function.isVariadic()
@@ -197,6 +196,24 @@ record Calls(ScalarBinder scalars) {
       throw SqlState.DATATYPE_MISMATCH.error("VARIADIC argument must be an array");
     }
     return new Scalar.Call(Forms.spreading(function), call.arguments(), call.type(), NO_MODIFIER);
+  }
+
+  private Scalar.Call withDefaults(Candidate chosen, List<Scalar> given) {
+    if (chosen.function().body() instanceof Body.Missing) {
+      return chosen.apply(given, scalars.coercions());
+    }
+    var values = new ArrayList<>(given);
+    Candidate complete = chosen;
+    for (int position : chosen.omitted()) {
+      Scalar value = scalars.detached(chosen.defaultAt(position), List.of());
+      Type<?> type = chosen.function().parameters().get(position);
+      values.add(
+          Polymorphism.isPolymorphic(type)
+              ? value
+              : scalars.coercions().assign(value, type, NO_MODIFIER, "argument of DEFAULT"));
+      complete = complete.with(position);
+    }
+    return complete.apply(values, scalars.coercions());
   }
 
   /// Checks and binds the clauses after the arguments.

@@ -1,5 +1,8 @@
 package meridian.sql.engine.bind;
 
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.tree.Relation;
+import java.util.stream.IntStream;
 import static meridian.sql.engine.types.PseudoType.ANY;
 import static meridian.sql.engine.types.PseudoType.ANYARRAY;
 import static meridian.sql.engine.types.PseudoType.ANYCOMPATIBLE;
@@ -84,14 +87,40 @@ record Candidate(
     return !isPolymorphic || Polymorphism.of(parameters, arguments).isPresent();
   }
 
-  /// Converts the arguments, puts them in the order of the parameters, and adds the defaults.
+  /// Returns the positions of the parameters that the call omits.
+  List<Integer> omitted() {
+    return IntStream.range(0, function.parameters().size())
+        .filter(position -> !positions.contains(position))
+        .boxed()
+        .toList();
+  }
+
+  String defaultAt(int position) {
+    List<String> defaults = function.defaults();
+    return defaults.get(position - function.parameters().size() + defaults.size());
+  }
+
+  /// Returns the candidate for a call that has one more argument.
+  Candidate with(int position) {
+    return new Candidate(
+        function,
+        Relation.concat(parameters, List.<Type<?>>of(function.parameters().get(position))),
+        Relation.concat(positions, List.of(position)),
+        isExpanded);
+  }
+
+  /// Converts the arguments for all parameters, and puts them in the order of the parameters.
   Scalar.Call apply(List<Scalar> arguments, Coercions coercions) {
     if (function.body() instanceof Body.Missing) {
       throw SqlError.unsupported(
           Overloads.describe(function.kind(), function.name(), function.parameters()),
           "see docs/sql/functions.md");
     }
-    Polymorphism actual = Polymorphism.of(parameters, Coercions.typesOf(arguments)).orElseThrow();
+    Polymorphism actual = Polymorphism.of(parameters, Coercions.typesOf(arguments))
+            .orElseThrow(
+                () ->
+                    SqlState.DATATYPE_MISMATCH.error(
+                        "the defaults of %s do not match its polymorphic arguments", function.name()));
     List<Type<?>> declared = function.parameters();
     Type<?> result = actual.resolve(function.result());
     var ordered = new ArrayList<Scalar>();
@@ -103,11 +132,7 @@ record Candidate(
         }
       }
       Type<?> type = actual.resolve(declared.get(position));
-      if (given.isEmpty()) {
-        String text =
-            function.defaults().get(position - declared.size() + function.defaults().size());
-        ordered.add(coercions.implicit(new Scalar.Constant(UNKNOWN, text), type));
-      } else if (isExpanded && position == declared.size() - 1 && !type.equals(ANY)) {
+      if (isExpanded && position == declared.size() - 1 && !type.equals(ANY)) {
         ordered.add(new Scalar.Call(Forms.ARRAY, given, type, NO_MODIFIER));
       } else {
         ordered.addAll(given);

@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import meridian.sql.engine.functions.Body;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
 import java.util.Collections;
@@ -60,6 +61,19 @@ final class Overloads {
           (first, _) -> first.isExpanded() && !next.isExpanded() ? next : first);
     }
     return List.copyOf(bySignature.values());
+  }
+
+  /// Refuses a user's function if another takes the same arguments, which defaults make possible.
+  static void requireUnique(Candidate chosen, List<Candidate> all, List<Type<?>> arguments) {
+    Predicate<Candidate> isTwin =
+        one ->
+            one.function().body() instanceof Body.UserDefined
+                && one.isExpanded() == chosen.isExpanded()
+                && one.parameters().equals(chosen.parameters());
+    if (isTwin.test(chosen) && keep(all, isTwin).size() > 1) {
+      throw SqlState.AMBIGUOUS_FUNCTION.error(
+          "%s is not unique", describe(Kind.FUNCTION, chosen.function().name(), arguments));
+    }
   }
 
   static Optional<Candidate> exact(List<Candidate> candidates, List<Type<?>> arguments) {

@@ -69,7 +69,11 @@ record ScalarBinder(Binder binder, Scope scope) {
   private Scalar dispatch(Expr expression) {
     return switch (expression) {
       case Expr.Literal literal -> literal(literal.token());
-      case Expr.Parameter parameter -> binder.parameters.reference(parameter.number());
+      case Expr.Parameter(_, int number) ->
+          binder
+              .variables
+              .find(List.of("$" + number))
+              .orElseGet(() -> binder.parameters.reference(number));
       case Expr.Name name -> new Selections(this).name(name.parts());
       case Expr.Star star -> new Selections(this).wholeRow(star.table());
       case Expr.Member member -> new Selections(this).member(member);
@@ -163,13 +167,17 @@ record ScalarBinder(Binder binder, Scope scope) {
         IntStream.range(0, call.arguments().size())
             .mapToObj(i -> new Output(Character.toString('a' + i), call.arguments().get(i)))
             .toList();
+    return (Call) detached(text, arguments);
+  }
+
+  /// Binds an expression of a function's definition, which sees only `arguments`.
+  Scalar detached(String text, List<Output> arguments) {
     Scope inner = Scope.outermost().seeing(List.of(Source.unnamed(arguments)));
     Variables variables = binder.variables;
     binder.variables = Variables.NONE;
     // Its errors belong at the place of the call, not at a place in this text.
     try {
-      return (Call)
-          binder.observer.inlined(
+      return binder.observer.inlined(
               () -> binder.scalars(inner).bind(StatementParser.expression(text)));
     } catch (SqlError invalid) {
       throw new SqlError(invalid.state(), String.valueOf(invalid.getMessage()));

@@ -8,7 +8,7 @@ import meridian.sql.engine.tree.Scalar;
 public interface Variables {
   Variables NONE = _ -> Optional.empty();
 
-  /// Returns the value of a name such as `x`, `label.x` or `new.id`, as an expression over
+  /// Returns the value of a name such as `x`, `$1`, `label.x` or `new.id`, as an expression over
   /// parameters. If a qualified name has none, its last part may be a field of the rest.
   Optional<Scalar> find(List<String> name);
 

@@ -1,5 +1,8 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.syntax.FunctionTypes;
+import meridian.sql.catalog.Extent;
+import java.util.Collection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -70,16 +73,30 @@ record Completion(Draft draft) {
             .filter(one -> !one.equals(draft.before.stored().definitions().get(one.number())))
             .map(Definition::number)
             .collect(Collectors.toSet());
-    for (long number : Views.readers(draft.stored(), changed)) {
+    for (long number : readers(changed)) {
       if (draft.stored().get(number) instanceof ViewDefinition view
           && draft.before.stored().definitions().get(number) instanceof ViewDefinition old
-          && fields(draft.catalog(), view).isEmpty()
-          && fields(draft.before, old).isPresent()) {
+          && fields(draft.catalog(), view).isEmpty() && fields(draft.before, old).isPresent()) {
         throw SqlError.unsupported(
             "this change, which the view " + view.name() + " cannot follow,",
             "drop the view first");
       }
     }
+  }
+
+  /// Any view may read a table's columns through a function that returns its rows.
+  private Collection<Long> readers(Set<Long> changed) {
+    var dependencies = new Dependencies(draft.catalog());
+    List<String> types =
+        draft.stored().all(Definition.Routine.class).stream()
+            .flatMap(function -> function.source().allTypes().stream())
+            .filter(type -> !FunctionTypes.isBuiltIn(type))
+            .toList();
+    if (changed.stream().noneMatch(one -> dependencies.isAmong(draft.stored().get(one), types))) {
+      return Views.readers(draft.stored(), changed);
+    }
+    draft.stored().require(Extent.WHOLE);
+    return draft.stored().all(ViewDefinition.class).stream().map(Definition::number).toList();
   }
 
   private Optional<InPlace> inPlace() {

@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.syntax.FunctionTypes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -154,10 +155,9 @@ record Dependencies(BoundCatalog catalog) {
           when trigger.function() == used.number()
               || trigger.source().condition().filter(names).isPresent() ->
           Stream.of(whole(trigger));
-      case Definition.Routine function
-          when used instanceof Definition.UserType
-              && hasInSignature(function.source(), catalog.names().of(used).sql()) ->
+      case Definition.Routine function when isAmong(used, function.source().allTypes()) ->
           Stream.of(whole(function));
+      case Definition.CompositeType type when isAmong(used, type.types()) -> Stream.of(whole(type));
       default -> Stream.of();
     };
   }
@@ -199,9 +199,13 @@ record Dependencies(BoundCatalog catalog) {
         .isPresent();
   }
 
-  private static boolean hasInSignature(FunctionSource function, String type) {
-    return Stream.concat(function.types().stream(), function.resultTypes().stream())
-        .anyMatch(one -> one.equals(type) || one.equals(type + "[]"));
+  /// Whether a definition gives one of some types, which are named as a signature names them.
+  boolean isAmong(Definition definition, List<String> types) {
+    if (!(definition instanceof Definition.UserType || definition instanceof TableDefinition)) {
+      return false;
+    }
+    String name = catalog.names().of(definition).sql();
+    return types.stream().anyMatch(one -> FunctionTypes.isOf(one, name));
   }
 
   /// Returns the generated columns, triggers and views that read a column.

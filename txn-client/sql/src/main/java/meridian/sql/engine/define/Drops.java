@@ -81,10 +81,18 @@ record Drops(Draft draft) {
               "cannot drop %s because %s depends on it: use CASCADE to drop that too",
               describe(draft.catalog(), targets.getFirst()), name);
         }
+        if (draft.stored().get(user.owner()) instanceof Definition.CompositeType
+            && added.stream().anyMatch(this::isType)) {
+          throw SqlError.unsupported("dropping an attribute of " + name, "drop that type first");
+        }
         draft.notice("drop cascades to " + name);
       }
     }
     remove(doomed);
+  }
+
+  private boolean isType(Part part) {
+    return draft.stored().definitions().get(part.owner()) instanceof Definition.UserType;
   }
 
   /// The query of a materialized view stands for that view.

@@ -34,7 +34,7 @@ record Lookup(Draft draft) {
           table.isMaterializedView() ? Kind.MATERIALIZED_VIEW : Kind.TABLE;
       case ViewDefinition _ -> Kind.VIEW;
       case Definition.Sequence _ -> Kind.SEQUENCE;
-      case Definition.EnumType _ -> Kind.TYPE;
+      case Definition.EnumType _, Definition.CompositeType _ -> Kind.TYPE;
       case Definition.Domain _ -> Kind.DOMAIN;
       case Definition.Routine _ -> Kind.FUNCTION;
       case Definition.Trigger _ -> Kind.TRIGGER;

@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.syntax.FunctionTypes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -98,7 +99,7 @@ record Renames(Draft draft) {
           draft.put(new Definition.Routine(old.number(), stored, old.source(), old.comment()));
       case Definition.UserType type -> {
         var dependencies = new Dependencies(draft.catalog());
-        String before = names.of(type).sql();
+        
         draft.editAll(
             one ->
                 switch (one) {
@@ -111,22 +112,29 @@ record Renames(Draft draft) {
                                           .declared()
                                           .typed(column.declared().type(), Optional.of(stored)))
                                   : column);
-                  case Definition.Routine old ->
-                      new Definition.Routine(
-                          old.number(),
-                          old.name(),
-                          old.source()
-                              .mapTypes(
-                                  text ->
-                                      text.equals(before)
-                                          ? name.sql()
-                                          : text.equals(before + "[]") ? name.sql() + "[]" : text),
-                          old.comment());
                   default -> one.equals(type) ? type.identified(type.number(), stored) : one;
                 });
       }
       default -> throw new IllegalArgumentException("not in a schema: " + definition);
     }
+    if (definition instanceof Definition.UserType || definition instanceof TableDefinition) {
+      renameInSignatures(names.of(definition).sql(), name.sql());
+    }
+  }
+
+  /// Functions and composite types hold the names of their types.
+  private void renameInSignatures(String from, String to) {
+    UnaryOperator<String> follow =
+        text -> FunctionTypes.isOf(text, from) ? to + text.substring(from.length()) : text;
+    draft.editAll(
+        one ->
+            switch (one) {
+              case Definition.Routine old ->
+                  new Definition.Routine(
+                      old.number(), old.name(), old.source().mapTypes(follow), old.comment());
+              case Definition.CompositeType type -> type.mapTypes(follow);
+              default -> one;
+            });
   }
 
   private void renameIndex(TableDefinition table, IndexDefinition index, String to) {

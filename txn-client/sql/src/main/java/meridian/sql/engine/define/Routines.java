@@ -36,9 +36,9 @@ record Routines(Draft draft) {
     String name =
         switch (Oids.owner(draft.stored(), type.oid()).orElse(null)) {
           case Definition.UserType own -> draft.names().of(own).sql();
+          case TableDefinition own -> draft.names().of(own).sql();
           case null, default -> {
-            if (element instanceof RecordType
-                || (element.category() == Category.PSEUDO
+            if ((element instanceof RecordType && !type.equals(RecordType.RECORD)) || (element.category() == Category.PSEUDO
                     && !FunctionTypes.isBuiltIn(element.sqlName()))) {
               throw SqlError.unsupported(
                   "a parameter or result of type " + type, "see docs/sql/triggers.md");
@@ -51,10 +51,14 @@ record Routines(Draft draft) {
 
   void create(SchemaStatement.CreateFunction statement) {
     QualifiedName name = draft.naming().created(statement.name());
-    FunctionSource source = statement.source().mapTypes(text -> typeText(ColumnTypes.parse(text)));
-    check(source);
+    FunctionSource source =
+        new FunctionSignatures(draft)
+            .checked(statement.source().mapTypes(text -> typeText(ColumnTypes.parse(text))));
     Optional<Definition.Routine> old = withParameters(name, source);
-    old.ifPresent(function -> checkReplacement(function, source, statement.replaces()));
+    if (old.isPresent() && !statement.replaces()) {
+      throw duplicate(old.get().name());
+    }
+    old.ifPresent(function -> FunctionSignatures.checkReplacement(function.source(), source));
     var function =
         new Definition.Routine(
             old.map(Definition.Routine::number).orElse(draft.nextNumber()),
@@ -76,54 +80,6 @@ record Routines(Draft draft) {
   static SqlError duplicate(String name) {
     return SqlState.DUPLICATE_FUNCTION.error(
         "function \"%s\" already exists with same argument types", name);
-  }
-
-  private static void check(FunctionSource source) {
-    var names = new HashSet<String>();
-    for (FunctionSource.Parameter one : source.parameters()) {
-      if (!one.name().isEmpty() && !names.add(one.name())) {
-        throw SqlState.INVALID_FUNCTION_DEFINITION.error(
-            "parameter name \"%s\" used more than once", one.name());
-      }
-      if (one.type().equals(FunctionTypes.TRIGGER) || one.type().equals(FunctionTypes.VOID)) {
-        throw SqlError.unsupported("a parameter of type " + one.type(), "see docs/sql/triggers.md");
-      }
-    }
-    // The variables of PL/pgSQL have one namespace, whereas SQL cannot name a column of its result.
-    Set<String> taken = source.isSql() ? new HashSet<>() : names;
-    for (FunctionSource.Parameter one : source.resultColumns()) {
-      if (!taken.add(one.name())) {
-        throw SqlState.INVALID_FUNCTION_DEFINITION.error(
-            "parameter name \"%s\" used more than once", one.name());
-      }
-    }
-    if (source.returnsSet()
-        && source.resultTypes().stream()
-            .anyMatch(List.of(FunctionTypes.TRIGGER, FunctionTypes.VOID)::contains)) {
-      throw SqlError.unsupported("the result " + source.result(), "return a set of values");
-    }
-    if (source.isTrigger() && (source.isSql() || !source.parameters().isEmpty())) {
-      throw SqlState.INVALID_FUNCTION_DEFINITION.error(
-          "a trigger function must be in plpgsql, and cannot have declared arguments");
-    }
-  }
-
-  private static void checkReplacement(
-      Definition.Routine old, FunctionSource source, boolean replaces) {
-    if (!replaces) {
-      throw duplicate(old.name());
-    }
-    if (!old.source().result().equals(source.result())) {
-      throw SqlState.INVALID_FUNCTION_DEFINITION.error(
-          "cannot change return type of existing function");
-    }
-    for (int i = 0; i < source.parameters().size(); i++) {
-      String name = old.source().parameters().get(i).name();
-      if (!name.isEmpty() && !name.equals(source.parameters().get(i).name())) {
-        throw SqlState.INVALID_FUNCTION_DEFINITION.error(
-            "cannot change name of input parameter \"%s\"", name);
-      }
-    }
   }
 
   void create(SchemaStatement.CreateTrigger statement) {

@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.syntax.SchemaStatement.CreateComposite;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.catalog.Catalog;
@@ -103,6 +104,7 @@ public record SchemaChange(
       case CreateSchema create -> new Namespaces(draft).create(create);
       case CreateExtension create -> new Namespaces(draft).create(create);
       case CreateEnum create -> new UserTypes(draft).create(create);
+      case CreateComposite create -> new UserTypes(draft).create(create);
       case AddLabel add -> new UserTypes(draft).add(add);
       case RenameLabel rename -> new UserTypes(draft).rename(rename);
       case CreateDomain create -> new UserTypes(draft).create(create);
@@ -131,7 +133,7 @@ public record SchemaChange(
       case AlterSequence _ -> "ALTER SEQUENCE";
       case CreateSchema _ -> "CREATE SCHEMA";
       case CreateExtension _ -> "CREATE EXTENSION";
-      case CreateEnum _ -> "CREATE TYPE";
+      case CreateEnum _, CreateComposite _ -> "CREATE TYPE";
       case AddLabel _, RenameLabel _ -> "ALTER TYPE";
       case CreateDomain _ -> "CREATE DOMAIN";
       case CreateFunction _ -> "CREATE FUNCTION";

@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.engine.schema.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ import meridian.sql.syntax.SchemaStatement.Kind;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TableElement;
 
-/// Creates and alters enums and domains.
+/// Creates and alters enums, domains and composite types.
 record UserTypes(Draft draft) {
   private QualifiedName created(List<String> written) {
     QualifiedName name = draft.naming().created(written);
@@ -53,6 +54,36 @@ record UserTypes(Draft draft) {
           "the labels of enum \"%s\" are not distinct", name.name());
     }
     draft.put(new Definition.EnumType(draft.nextNumber(), name.stored(), statement.labels()));
+  }
+
+  void create(SchemaStatement.CreateComposite statement) {
+    QualifiedName name = created(statement.name());
+    draft.naming().requireFreeRelation(name);
+    Naming.requireDistinctColumns(
+        statement.attributes().stream().map(TableElement.Column::name).toList());
+    draft.put(
+        new Definition.CompositeType(
+            draft.nextNumber(),
+            name.stored(),
+            statement.attributes().stream().map(this::attribute).toList()));
+  }
+
+  private Definition.CompositeType.Attribute attribute(TableElement.Column written) {
+    Field field = new Columns(draft).field(written.name(), written.type(), written.hasCollation());
+    Type<?> element = ColumnTypes.element(field.type());
+    if (element.category() == Category.PSEUDO) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "column \"%s\" has pseudo-type %s", written.name(), field.type());
+    }
+    String type =
+        switch (Oids.owner(draft.stored(), element.oid()).orElse(null)) {
+          case null -> ColumnTypes.declared(field.type(), field.modifier());
+          case Definition.UserType _ -> new Routines(draft).typeText(written.type());
+          default ->
+              throw SqlError.unsupported(
+                  "an attribute of the row type " + element, "use a composite type");
+        };
+    return new Definition.CompositeType.Attribute(written.name(), type);
   }
 
   private static void checkLabel(String label) {

@@ -104,11 +104,8 @@ final class CreationOrder {
                       domain.initial().stream(),
                       domain.checks().stream().map(Definition.Domain.Check::condition))
                   .map(term -> term.sql()));
-      case Definition.Routine function ->
-          Stream.concat(
-                  function.source().types().stream(), function.source().resultTypes().stream())
-              .filter(type -> !FunctionTypes.isBuiltIn(type))
-              .flatMap(type -> Oids.owner(stored, catalog.typeOfText(type).oid()).stream());
+      case Definition.Routine function -> owners(function.source().allTypes());
+      case Definition.CompositeType type -> owners(type.types());
       default -> Stream.empty();
     };
   }
@@ -125,6 +122,12 @@ final class CreationOrder {
             table.columns().stream().flatMap(column -> printer.ownedSequences(column).stream()),
             named(table.expressions()))
         .flatMap(some -> some);
+  }
+
+  private Stream<Definition> owners(List<String> types) {
+    return types.stream()
+        .filter(type -> !FunctionTypes.isBuiltIn(type))
+        .flatMap(type -> Oids.owner(stored, catalog.typeOfText(type).oid()).stream());
   }
 
   private Stream<Definition> named(Stream<String> texts) {

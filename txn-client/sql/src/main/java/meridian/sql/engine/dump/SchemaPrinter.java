@@ -73,6 +73,11 @@ public record SchemaPrinter(BoundCatalog catalog) {
                   .formatted(quoteIdent(extension.name()), quoteIdent(extension.schema())));
       case Definition.Tablespace tablespace -> List.of(tablespace(tablespace));
       case Definition.Domain domain -> List.of(domain(domain));
+      case Definition.CompositeType type ->
+          List.of(
+              type.mapTypes(new ObjectTexts(catalog)::shownType).attributes().stream()
+                  .map(one -> quoteIdent(one.name()) + " " + one.type())
+                  .collect(Collectors.joining(", ", "CREATE TYPE " + name(type) + " AS (", ")")));
       case Definition.EnumType type ->
           List.of(
               type.labels().stream()

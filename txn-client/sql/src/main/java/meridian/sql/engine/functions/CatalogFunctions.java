@@ -149,8 +149,8 @@ final class CatalogFunctions {
     }
     declareText(rows, "pg_get_indexdef", Text.INDEX);
     declareText(rows, "pg_get_functiondef", Text.FUNCTION);
-    declareText(
-        rows, "pg_get_function_arguments pg_get_function_identity_arguments", Text.ARGUMENTS);
+    declareText(rows, "pg_get_function_arguments", Text.ARGUMENTS);
+    declareText(rows, "pg_get_function_identity_arguments", Text.IDENTITY_ARGUMENTS);
     declareText(rows, "pg_get_function_result", Text.RESULT);
     rows.function("pg_get_viewdef", OID, INT4)
         .stable(TEXT, (context, oid, _) -> text(context, Text.VIEW, oid, true));

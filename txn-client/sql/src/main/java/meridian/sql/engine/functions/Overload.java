@@ -12,7 +12,7 @@ import meridian.sql.engine.types.Type;
 /// @param isVariadic whether the last parameter, an array or `any`, takes all remaining arguments
 /// @param parameterNames empty if the arguments cannot be passed by name. One extra name is that of
 ///   the result's column in FROM.
-/// @param defaults the text forms of the default values of the last parameters
+/// @param defaults the expressions for the last parameters, if a call omits them
 public record Overload(
     Kind kind,
     String name,

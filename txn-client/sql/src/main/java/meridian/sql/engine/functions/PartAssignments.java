@@ -25,14 +25,14 @@ final class PartAssignments {
     return ArrayEdits.withElement(array(call), subscripts, call.value(1));
   }
 
-  static @Nullable Object slice(Call call) {
+  static ArrayValue slice(Call call) {
     List<OptionalInt> bounds =
         subscripts(call)
             .mapToObj(
                 i -> call.value(i) instanceof Integer n ? OptionalInt.of(n) : OptionalInt.empty())
             .toList();
     if (call.isNull(1)) {
-      return call.value(0);
+      return array(call);
     }
     List<ArrayEdits.Bounds> slice =
         bounds.stream()

@@ -1,5 +1,6 @@
 package meridian.sql.engine.functions;
 
+import meridian.sql.syntax.Token;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.PseudoType.ANY;
 
@@ -300,7 +301,7 @@ final class Rows {
 
     /// Gives the last parameters default values, in their text forms.
     Row defaults(String... texts) {
-      defaults = List.of(texts);
+      defaults = Arrays.stream(texts).map(Token::literal).toList();
       return this;
     }
 

@@ -1,5 +1,6 @@
 package meridian.sql.engine.recorded;
 
+import meridian.sql.syntax.FunctionTypes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -347,6 +348,18 @@ public final class RestoredTable {
         .findFirst();
   }
 
+  /// A function cannot exist without the tables whose rows it takes or returns.
+  private boolean hasRowTypes(Catalog target, Definition.Routine function) {
+    var names = new Names(source, List.of());
+    return source.all(TableDefinition.class).stream()
+        .filter(one -> !one.name().equals(name) && target.table(one.name()).isEmpty())
+        .map(one -> names.of(one).sql())
+        .noneMatch(
+            missing ->
+                function.source().allTypes().stream()
+                    .anyMatch(type -> FunctionTypes.isOf(type, missing)));
+  }
+
   /// Adds the schemas, types and functions that the table needs and a catalog lacks.
   private Catalog withDependencies(Catalog target) {
     Catalog next = target;
@@ -360,7 +373,7 @@ public final class RestoredTable {
     }
     for (Definition.Routine function : dependencies.all(Definition.Routine.class)) {
       names.add(function.name());
-      if (counterpart(next, function).isEmpty()) {
+ if (counterpart(next, function).isEmpty() && hasRowTypes(target, function)) {
         next =
             next.with(
                 new Definition.Routine(

@@ -55,10 +55,11 @@ final class TableDependencies {
 
   private void examine(Definition definition) {
     if (definition instanceof Definition.Routine function) {
-      function.source().types().forEach(this::searchSource);
-      searchSource(function.source().result());
+      function.source().allTypes().forEach(this::searchSource);
       searchSource(function.source().body());
-    } else if (definition instanceof Definition.Domain domain) {
+    } else if (definition instanceof Definition.CompositeType type) {
+ type.types().forEach(this::searchSource);
+ } else if (definition instanceof Definition.Domain domain) {
       searchSource(domain.source());
       domain.initial().ifPresent(term -> searchStored(term.sql()));
       domain.checks().forEach(check -> searchStored(check.condition().sql()));

@@ -19,6 +19,9 @@ final class Compilation {
   /// Whether a column hides a variable of the same name. Otherwise the name is ambiguous.
   boolean yieldsToColumns;
 
+  /// The variables for the [Signature#parameters].
+  final List<Variable> inputs = new ArrayList<>();
+
   /// The variables for the [Signature#outputs].
   final List<Variable> outputs = new ArrayList<>();
 
@@ -43,7 +46,8 @@ final class Compilation {
     Names names = Names.outermost(signature.name());
     for (Field field : signature.isTrigger() ? TriggerSite.VARIABLES : signature.parameters()) {
       Variable variable = declare(field);
-      names = names.with(variable);
+ inputs.add(variable);
+ names = names.with(variable);
       names = signature.isTrigger() ? names : names.with("$" + types.size(), variable);
     }
     return names;

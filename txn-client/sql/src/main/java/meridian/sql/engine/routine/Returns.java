@@ -1,5 +1,7 @@
 package meridian.sql.engine.routine;
 
+import meridian.sql.syntax.FunctionSource.Mode;
+import java.util.Iterator;
 import static meridian.sql.engine.types.PseudoType.VOID;
 
 import java.util.ArrayList;
@@ -32,19 +34,30 @@ final class Returns {
     this.outputs = source.unit.outputs;
   }
 
-  /// Declares a variable for each output.
+  /// Declares a variable for each output that is not an input too. In PL/pgSQL the outputs count in
+  /// the numbers of the parameters.
   static Names withOutputs(Names arguments, Compilation unit) {
     Names names = arguments;
-    for (Field output : unit.signature.outputs()) {
-      Variable variable = unit.declare(output);
-      unit.outputs.add(variable);
-      names = names.with(variable).with("$" + (variable.slot() + 1), variable);
+    Iterator<Variable> inputs = unit.inputs.iterator();
+    int number = 0;
+    for (Mode mode : unit.signature.modes()) {
+      Variable variable;
+      if (mode == Mode.OUT) {
+        variable = unit.declare(unit.signature.outputs().get(unit.outputs.size()));
+        names = names.with(variable);
+      } else {
+        variable = inputs.next();
+      }
+      if (mode == Mode.OUT || mode == Mode.INOUT) {
+        unit.outputs.add(variable);
+      }
+      names = names.with("$" + ++number, variable);
     }
     return names;
   }
 
   private boolean takesValue() {
-    return !signature.returnsSet() && !signature.result().equals(VOID);
+    return !signature.returnsSet() && !signature.result().equals(VOID) && outputs.isEmpty();
   }
 
   /// What happens if the body ends without RETURN.
@@ -59,7 +72,7 @@ final class Returns {
 
   private Step withoutValue() {
     return call -> {
-      call.result = ""; // the value of void
+      call.result = outputs.isEmpty() ? "" : valueOfOutputs(call); // "" is the value of void
       return Jump.RETURN;
     };
   }
@@ -67,7 +80,7 @@ final class Returns {
   private @Nullable Object valueOfOutputs(Activation call) {
     var values = new ArrayList<@Nullable Object>();
     outputs.forEach(output -> values.add(call.values[output.slot()]));
-    return outputs.size() == 1 ? values.getFirst() : new RecordValue(signature.outputs(), values);
+    return outputs.size() == 1 ? values.getFirst() : new RecordValue(signature.resultFields().orElseThrow(), values);
   }
 
   /// Reads a statement after the word RETURN.
@@ -92,7 +105,7 @@ final class Returns {
     }
     if (!in.is(";")) {
       throw SqlState.DATATYPE_MISMATCH.error(
-          "RETURN cannot have a parameter in a function that returns void, a set or a table");
+          "RETURN cannot have a parameter in a function that has outputs, or returns void or a set");
     }
     return kind.isEmpty() ? withoutValue() : Step.of(call -> call.returnNext(valueOfOutputs(call)));
   }

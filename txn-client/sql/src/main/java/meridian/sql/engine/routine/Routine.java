@@ -1,5 +1,8 @@
 package meridian.sql.engine.routine;
 
+import java.util.stream.IntStream;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import static meridian.sql.engine.types.PseudoType.TRIGGER;
 import static meridian.sql.engine.types.PseudoType.VOID;
 
@@ -45,6 +48,9 @@ public final class Routine {
   /// Threads may race to replace it, which only costs time.
   private volatile @Nullable Program program;
 
+  /// A polymorphic routine is compiled for each list of argument types.
+  private final Map<List<Type<?>>, Routine> instances = new ConcurrentHashMap<>();
+
   /// @param isSql whether its language is SQL, rather than PL/pgSQL
   public Routine(
       Signature signature, boolean isSql, String body, Volatility volatility, boolean isStrict) {
@@ -59,42 +65,33 @@ public final class Routine {
   ///
   /// @param types finds a type by the text that the definition has for it
   public static Routine of(String name, FunctionSource source, Function<String, Type<?>> types) {
-    List<Field> parameters = fields(source.parameters(), types);
-    List<Field> outputs = fields(source.resultColumns(), types);
-    Type<?> declared = source.isTrigger() ? TRIGGER : types.apply(source.resultTypes().getFirst());
     return new Routine(
-        outputs.isEmpty()
-            ? new Signature(name, parameters, outputs, declared, source.returnsSet())
-            : Signature.ofTable(name, parameters, outputs),
+        Signature.of(name, source, types),
         source.isSql(),
         source.body(),
         Volatility.valueOf(source.volatility().name()),
         source.isStrict());
   }
 
-  private static List<Field> fields(
-      List<FunctionSource.Parameter> all, Function<String, Type<?>> types) {
-    return all.stream().map(one -> new Field(one.name(), types.apply(one.type()))).toList();
-  }
-
   /// Runs the body of DO.
   public static void run(String body, Execution execution) {
-    var signature = Signature.of("inline_code_block", List.of(), VOID);
-    var _ =
-        new Routine(signature, false, body, Volatility.VOLATILE, false)
+    var _ = new Routine(Signature.ofBlock(), false, body, Volatility.VOLATILE, false)
             .call(List.of(), Optional.empty(), execution);
   }
 
   /// Makes the checks of CREATE FUNCTION: the syntax and the types of variables, and for a function
   /// in SQL also the names and the result.
   public void check(Catalog catalog, Context context) {
-    compile(catalog, context).check().accept(context);
+    Program compiled = compile(catalog, context);
+    if (!signature.isPolymorphic()) {
+      compiled.check().accept(context);
+    }
   }
 
   /// Returns its row for the function table.
   public Overload overload() {
     var names = new ArrayList<>(signature.parameters().stream().map(Field::name).toList());
-    if (signature.outputs().size() == 1) {
+    if (signature.outputs().size() == 1 && !signature.outputs().getFirst().name().isEmpty()) {
       names.add(signature.outputs().getFirst().name());
     }
     return new Overload(
@@ -104,9 +101,7 @@ public final class Routine {
         signature.result(),
         volatility,
         isStrict,
-        false,
-        List.copyOf(names),
-        List.of(),
+        signature.modes().contains(FunctionSource.Mode.VARIADIC), List.copyOf(names), signature.defaults(),
         signature.returnsSet() ? new SetCall(this) : new ValueCall(this));
   }
 
@@ -165,7 +160,21 @@ public final class Routine {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "trigger functions can only be called as triggers");
     }
-    return call(Arrays.asList(call.arguments()), Optional.empty(), Execution.of(call.context()));
+    return (signature.isPolymorphic() ? instance(call) : this)
+        .call(Arrays.asList(call.arguments()), Optional.empty(), Execution.of(call.context()));
+  }
+
+  private Routine instance(Call call) {
+    List<Type<?>> types = IntStream.range(0, call.count()).<Type<?>>mapToObj(call::type).toList();
+    if (types.contains(RecordType.RECORD) || types.contains(RecordType.RECORD.array())) {
+      throw SqlError.unsupported(
+          "an anonymous record as a polymorphic argument", "cast it to a composite type");
+    }
+    return instances.computeIfAbsent(
+        types,
+        _ ->
+            new Routine(
+                signature.resolved(types, call.resultType()), isSql, body, volatility, isStrict));
   }
 
   /// @param rowType for a trigger, the type of its first two variables

@@ -103,7 +103,7 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
     return names.type(element).map(found -> type(found).array());
   }
 
-  /// Returns an enum, a domain, or the row type of a table or a view.
+  /// Returns a user's type, or the row type of a table or a view.
   public Type<?> type(Definition definition) {
     int oid = Oids.ofType(definition);
     String name = names.of(definition).name();
@@ -112,6 +112,11 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
       case ViewDefinition view -> view(view).rowType();
       case Definition.EnumType type ->
           cached(types, type, () -> new EnumType(oid, oid + 1, name, type.labels()));
+      case Definition.CompositeType type ->
+          cached(
+              types,
+              type,
+              () -> rowType(type, type.attributes().stream().map(this::field).toList()));
       case Definition.Domain domain -> cached(types, domain, () -> Domains.bind(this, domain));
       default -> throw new IllegalArgumentException("not a type: " + definition);
     };
@@ -119,8 +124,16 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
 
   /// Returns a type of a function's stored signature.
   public Type<?> typeOfText(String text) {
-    TypeName written = ColumnTypes.parse(text);
-    return new Binder(withSystem(), NeutralContext.INSTANCE, List.of()).type(written).type();
+    return fieldOfText(text).type();
+  }
+
+  private Field fieldOfText(String text) {
+    return new Binder(withSystem(), NeutralContext.INSTANCE, List.of()).type(ColumnTypes.parse(text));
+  }
+
+  private Field field(Definition.CompositeType.Attribute attribute) {
+    Field type = fieldOfText(attribute.type());
+    return new Field(attribute.name(), type.type(), type.modifier());
   }
 
   public Field field(ColumnDefinition column) {

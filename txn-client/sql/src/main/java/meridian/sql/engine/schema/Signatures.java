@@ -1,5 +1,6 @@
 package meridian.sql.engine.schema;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -33,10 +34,11 @@ public enum Signatures implements Provider {
         _ -> {
           throw refusal(function.signature());
         };
-    List<Field> columns =
-        source.resultColumns().stream()
-            .map(one -> new Field(one.name(), catalog.typeOfText(one.type())))
-            .toList();
+    var columns = new ArrayList<Field>();
+    for (FunctionSource.Parameter one : source.outputs()) {
+      String name = one.name().isEmpty() ? "column" + (columns.size() + 1) : one.name();
+      columns.add(new Field(name, catalog.typeOfText(one.type())));
+    }
     Body.General<?> body =
         _ -> {
           throw refusal(function.signature());
@@ -50,13 +52,14 @@ public enum Signatures implements Provider {
             : catalog.typeOfText(source.resultTypes().getFirst()),
         Overload.Volatility.valueOf(source.volatility().name()),
         source.isStrict(),
-        false,
+        source.isVariadic(),
         Stream.concat(
-                source.parameters().stream(),
-                source.resultColumns().stream().limit(columns.size() == 1 ? 1 : 0))
+                source.inputs().stream(),
+                source.outputs().stream()
+                    .filter(one -> columns.size() == 1 && !one.name().isEmpty()))
             .map(FunctionSource.Parameter::name)
             .toList(),
-        List.of(),
+        source.defaults(),
         source.returnsSet() ? ofSet : body);
   }
 

@@ -1,5 +1,6 @@
 package meridian.sql.engine.system;
 
+import meridian.sql.engine.types.RecordType;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,9 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     extension("uuid-ossp", "1.1");
     all(Definition.EnumType.class).forEach(this::enumType);
     all(Definition.Domain.class).forEach(this::domain);
+    List<Definition.CompositeType> composites = all(Definition.CompositeType.class);
+    composites.forEach(this::compositeType);
+    composites.forEach(this::attributes);
     new RelationRows(this).addAll();
     new RoutineRows(this).addAll();
     all(Definition.Comment.class).forEach(new CommentRows(this)::add);
@@ -156,6 +160,27 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
           .set("enumtypid", type.oid())
           .set("enumsortorder", i + 1)
           .set("enumlabel", definition.labels().get(i));
+    }
+  }
+
+  private void compositeType(Definition.CompositeType definition) {
+    arrayType(
+        type(definition, "C", "record")
+            .set("typtype", "c")
+            .set("typalign", "d")
+            .set("typrelid", Oids.of(definition)));
+  }
+
+  private void attributes(Definition.CompositeType definition) {
+    int oid = Oids.of(definition);
+    Row relation =
+        rows.relation(oid, schemaOf(definition), nameOf(definition), "c").set("reltype", oid);
+    rows.dependency(relation, "i", "pg_type", oid);
+    Type<?> type = catalog.type(definition);
+    for (Field field : ((RecordType) type).fields().orElseThrow()) {
+      Row attribute = rows.attribute(relation, field);
+      addDependency(field.type(), relation)
+          .ifPresent(row -> row.set("objsubid", attribute.get("attnum")));
     }
   }
 

@@ -96,7 +96,8 @@ public record ObjectTexts(BoundCatalog catalog) {
     return function.source().mapTypes(this::shownType);
   }
 
-  private String shownType(String stored) {
+  /// Returns the present name of a type in a signature or in a composite type.
+  public String shownType(String stored) {
     if (FunctionTypes.isBuiltIn(stored)) {
       return stored;
     }

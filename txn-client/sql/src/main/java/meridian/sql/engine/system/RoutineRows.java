@@ -1,5 +1,7 @@
 package meridian.sql.engine.system;
 
+import meridian.sql.engine.types.ArrayType;
+import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.charset.StandardCharsets;
@@ -59,28 +61,50 @@ record RoutineRows(DefinitionRows definitions) {
             .set("proargtypes", bound.parameters().stream().map(Type::oid).toList())
             .set("prosrc", source.body());
     rows.dependency(row, "n", "pg_namespace", definitions.schemaOf(function));
-    Stream.concat(bound.parameters().stream(), Stream.of(bound.result()))
-        .distinct()
-        .forEach(type -> definitions.addDependency(type, row));
+    
     rows.comment(row, 0, function.comment());
     FunctionSource shown = definitions.texts().source(function);
-    if (!source.resultColumns().isEmpty()) {
-      List<FunctionSource.Parameter> all =
-          Relation.concat(source.parameters(), source.resultColumns());
-      row.set(
-              "proallargtypes",
-              all.stream().map(one -> definitions.catalog().typeOfText(one.type()).oid()).toList())
-          .set("proargnames", all.stream().map(FunctionSource.Parameter::name).toList())
+    List<FunctionSource.Parameter> all = source.declared();
+    List<Type<?>> types =
+        all.stream().<Type<?>>map(one -> definitions.catalog().typeOfText(one.type())).toList();
+    Stream.concat(types.stream(), Stream.of(bound.result()))
+        .distinct()
+        .forEach(type -> definitions.addDependency(type, row));
+    if (all.stream().anyMatch(one -> one.mode() != FunctionSource.Mode.IN)) {
+      row.set("proallargtypes", types.stream().map(Type::oid).toList())
           .set(
               "proargmodes",
               IntStream.range(0, all.size())
-                  .mapToObj(i -> i < source.parameters().size() ? "i" : "t")
+                  .mapToObj(i -> i < source.parameters().size() ? mode(all.get(i)) : "t")
                   .toList());
+    }
+    if (all.stream().anyMatch(one -> !one.name().isEmpty())) {
+      row.set("proargnames", all.stream().map(FunctionSource.Parameter::name).toList());
+    }
+    if (!source.defaults().isEmpty()) {
+      row.set("pronargdefaults", source.defaults().size())
+          .set("proargdefaults", String.join(", ", source.defaults()));
+    }
+    if (source.isVariadic() && bound.parameters().getLast() instanceof ArrayType array) {
+      row.set("provariadic", array.element().oid());
     }
     rows.define(
         Text.FUNCTION, row.oid(), _ -> shown.sql(definitions.texts().qualified(function)) + "\n");
-    rows.define(Text.ARGUMENTS, row.oid(), _ -> shown.arguments(type -> type));
+    rows.define(Text.ARGUMENTS, row.oid(), _ -> shown.arguments());
+    rows.define(
+        Text.IDENTITY_ARGUMENTS,
+        row.oid(),
+        _ -> shown.mapParameters(one -> one.with(Optional.empty())).arguments());
     rows.define(Text.RESULT, row.oid(), _ -> shown.result());
+  }
+
+  private static String mode(FunctionSource.Parameter parameter) {
+    return switch (parameter.mode()) {
+      case IN -> "i";
+      case OUT -> "o";
+      case INOUT -> "b";
+      case VARIADIC -> "v";
+    };
   }
 
   private void trigger(Definition.Trigger trigger) {

@@ -43,6 +43,8 @@ public interface SystemObjects {
     TRIGGER,
     FUNCTION,
     ARGUMENTS,
+    /// The arguments without their defaults.
+    IDENTITY_ARGUMENTS,
     RESULT
   }
 

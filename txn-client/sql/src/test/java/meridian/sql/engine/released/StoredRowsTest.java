@@ -229,7 +229,7 @@ class StoredRowsTest {
   void newFormsOfValuesWaitForTheEndOfTheUpgrade() {
     try (var store = new ReleasedStore("rows")) {
       store.client.each("CREATE TABLE shapes (a int[], z float8)");
-      assertTrue(store.client.outcome("INSERT INTO shapes VALUES ('{{1},{2}}', 1)").isRefusal());
+      assertEquals("0A000", store.client.state("INSERT INTO shapes VALUES ('{{1},{2}}', 1)"));
       store.client.each("INSERT INTO shapes VALUES ('{1}', '-0')");
       assertEquals("0", store.client.rows("SELECT z FROM shapes"));
 
