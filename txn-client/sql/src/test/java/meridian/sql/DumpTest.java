@@ -142,6 +142,26 @@ class DumpTest {
   }
 
   @Test
+  void aDumpKeepsSignaturesCompositeTypesAndTheShapesOfArrays() throws SQLException {
+    each(
+        a,
+        "create type mood as enum ('ok')",
+        "create type spot as (x numeric(3,1), m mood[])",
+        "create table t(a int[], z float8)",
+        "insert into t values ('[0:0][1:2]={{1,2}}', '-0')",
+        "create function rows_of(m mood = 'ok') returns setof t language sql as 'table t'",
+        "create function at(x int = 1 + 1, out s spot) language sql as 'select x, null::mood[]'");
+    try (var other = new Local(2);
+        Connection copy = other.connect()) {
+      load(dump(a), copy);
+      assertEquals(dump(a), dump(copy));
+      assertEquals(
+          "[0:0][1:2]={{1,2}} -0 (2.0,)",
+          rows(copy, "select concat_ws(' ', a, z, at()) from rows_of()"));
+    }
+  }
+
+  @Test
   void aDumpMakesTheSameAgain() throws SQLException {
     each(
         a,

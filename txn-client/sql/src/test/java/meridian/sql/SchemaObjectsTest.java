@@ -289,7 +289,7 @@ class SchemaObjectsTest extends Cases {
     Map.of(
             "create extension postgis",
             "postgis",
-            "create type p as (x int)",
+            "create type p as range (subtype = int)",
             "other than an enum",
             "create or replace procedure f()",
             "CREATE PROCEDURE",

@@ -230,16 +230,15 @@ class TriggersTest {
     var unnamed = new StringJoiner("\n");
     for (List<String> refused :
         List.of(
-            List.of(f + "(out a int) language sql as 'select 1'", "OUT"),
-            List.of(f + "(a anyelement) returns int language sql as 'select 1'", "anyelement"),
-            List.of(f + "(a item) returns int language sql as 'select 1'", "type item"),
+            List.of(f + "() returns record language sql as 'select 1'", "record"),
+            List.of(f + "(a anyrange) returns int language sql as 'select 1'", "anyrange"),
+            List.of(f + "(a item.id%type) returns int language sql as 'select 1'", "%TYPE"),
             List.of(f + "() returns int language plpython3u as 'return 1'", "plpython3u"),
             List.of(f + plain + "security definer as 'begin end'", "SECURITY DEFINER"),
             List.of(f + plain + "set work_mem = 1 as 'begin end'", "SET"),
             List.of(f + plain + "as 'declare c cursor for select 1; begin end'", "cursor"),
             List.of(f + plain + "as 'begin commit; end'", "COMMIT"),
             List.of(f + plain + "as $$ begin perform to_tsvector('a'); end $$", "to_tsvector"),
-            List.of(f + "(a int = 1) returns int return a", "DEFAULT"),
             List.of(f + plain + "set search_path = a as 'begin end'", "SET"),
             List.of(f + "() returns int return 1", "RETURN"),
             List.of(trigger("after truncate", "note"), "TRUNCATE"),

@@ -36,10 +36,14 @@ final class RoutineCodec {
             in.bool());
     String comment = in.text();
     return new Definition.Routine(
-        number, name, in.isAtEnd() ? source : source.mapParameters(one -> completed(one, in)), comment);
+        number,
+        name,
+        in.isAtEnd() ? source : source.mapParameters(one -> completed(one, in)),
+        comment);
   }
 
-  private static FunctionSource.Parameter completed(FunctionSource.Parameter plain, TupleReader in) {
+  private static FunctionSource.Parameter completed(
+      FunctionSource.Parameter plain, TupleReader in) {
     return new FunctionSource.Parameter(
         plain.name(),
         plain.type(),

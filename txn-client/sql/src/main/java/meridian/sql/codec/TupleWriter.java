@@ -1,8 +1,8 @@
 package meridian.sql.codec;
 
-import java.util.function.BooleanSupplier;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 
 /// Encodes tuples in the order-preserving format of FoundationDB's tuple layer (its
 /// design/tuple.md).

@@ -1,13 +1,13 @@
 package meridian.sql.syntax;
 
-import meridian.sql.syntax.FunctionSource.Parameter;
-import meridian.sql.syntax.FunctionSource.Mode;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import meridian.sql.syntax.FunctionSource.Mode;
+import meridian.sql.syntax.FunctionSource.Parameter;
 
 /// Parses the definitions of functions and triggers.
 record FunctionParser(Tokens in) {

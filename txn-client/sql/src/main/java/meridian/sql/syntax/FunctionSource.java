@@ -1,15 +1,16 @@
 package meridian.sql.syntax;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A function as CREATE FUNCTION defines it. Its types are [FunctionTypes].
 ///
 /// @param parameters the inputs and the outputs, in the order of their declaration
-/// @param result a type, which is `record` for several outputs, or for a set, `SETOF type` or `TABLE(name type, ...)`
+/// @param result a type, which is `record` for several outputs, or for a set, `SETOF type` or
+///   `TABLE(name type, ...)`
 /// @param isSql whether its language is SQL, rather than PL/pgSQL
 /// @param isStrict whether a NULL argument gives NULL without a call
 public record FunctionSource(

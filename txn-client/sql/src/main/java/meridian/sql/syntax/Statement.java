@@ -41,10 +41,7 @@ public sealed interface Statement
 
   /// INSERT. It has no source for DEFAULT VALUES. Its columns are like those of an [Assignment].
   record Insert(
- List<Expr> columns,
-      String overriding,
-      Optional<Query> source,
-      Optional<Conflict> conflict)
+      List<Expr> columns, String overriding, Optional<Query> source, Optional<Conflict> conflict)
       implements Action {}
 
   /// UPDATE.

@@ -250,9 +250,7 @@ public final class Binder {
     Type<?> element =
         (mayBeBuiltIn(parts) ? PostgresCatalog.type(parts.getLast()) : Optional.<Type<?>>empty())
             .or(() -> userType(parts))
-            .orElseThrow(
-                () ->
-                    undefinedType(parts));
+            .orElseThrow(() -> undefinedType(parts));
     if ((element instanceof ArrayType array ? array.element() : element)
         instanceof MissingType missing) {
       throw missing.refusal();

@@ -133,13 +133,15 @@ record Calls(ScalarBinder scalars) {
         binder.catalog.functions(name).stream()
             .collect(Collectors.partitioningBy(row -> row.body() instanceof Body.UserDefined));
     return Stream.of(byUser.get(false), builtIn, byUser.get(true))
-            .flatMap(List::stream)
-            .filter(row -> row.kind() == Kind.FUNCTION)
-            .flatMap(
-                row ->
-                    Candidate.of(
-                        row, arguments.values().size(), arguments.names(), arguments.hasVariadic())
-                        .stream()) .toList(); }
+        .flatMap(List::stream)
+        .filter(row -> row.kind() == Kind.FUNCTION)
+        .flatMap(
+            row ->
+                Candidate.of(
+                    row, arguments.values().size(), arguments.names(), arguments.hasVariadic())
+                    .stream())
+        .toList();
+  }
 
   /// Binds `type(value)` as a cast, if that needs no function.
   private Optional<Scalar> asCast(List<String> name, Scalar value) {

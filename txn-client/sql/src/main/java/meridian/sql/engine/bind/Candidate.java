@@ -1,24 +1,23 @@
 package meridian.sql.engine.bind;
 
-import meridian.sql.engine.types.SqlState;
-import meridian.sql.engine.tree.Relation;
-import java.util.stream.IntStream;
 import static meridian.sql.engine.types.PseudoType.ANY;
 import static meridian.sql.engine.types.PseudoType.ANYARRAY;
 import static meridian.sql.engine.types.PseudoType.ANYCOMPATIBLE;
 import static meridian.sql.engine.types.PseudoType.ANYCOMPATIBLEARRAY;
 import static meridian.sql.engine.types.PseudoType.ANYELEMENT;
-import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
 
@@ -116,11 +115,13 @@ record Candidate(
           Overloads.describe(function.kind(), function.name(), function.parameters()),
           "see docs/sql/functions.md");
     }
-    Polymorphism actual = Polymorphism.of(parameters, Coercions.typesOf(arguments))
+    Polymorphism actual =
+        Polymorphism.of(parameters, Coercions.typesOf(arguments))
             .orElseThrow(
                 () ->
                     SqlState.DATATYPE_MISMATCH.error(
-                        "the defaults of %s do not match its polymorphic arguments", function.name()));
+                        "the defaults of %s do not match its polymorphic arguments",
+                        function.name()));
     List<Type<?>> declared = function.parameters();
     Type<?> result = actual.resolve(function.result());
     var ordered = new ArrayList<Scalar>();

@@ -7,14 +7,12 @@ import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.Relation;
@@ -220,7 +218,8 @@ final class ChangeBinder {
     }
   }
 
-  private void addBranch(Statement.Action action, List<Column> old, Scope inner, UnaryOperator<Scalar> guard) {
+  private void addBranch(
+      Statement.Action action, List<Column> old, Scope inner, UnaryOperator<Scalar> guard) {
     ScalarBinder scalars = binder.scalars(inner.in(Clause.SET));
     switch (action) {
       case Statement.Update update ->

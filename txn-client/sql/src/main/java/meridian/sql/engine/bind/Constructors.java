@@ -1,7 +1,5 @@
 package meridian.sql.engine.bind;
 
-import meridian.sql.engine.types.VectorType;
-import meridian.sql.engine.types.Type;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
@@ -21,6 +19,8 @@ import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
+import meridian.sql.engine.types.VectorType;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.SqlError;
 

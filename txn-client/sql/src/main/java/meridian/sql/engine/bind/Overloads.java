@@ -1,6 +1,5 @@
 package meridian.sql.engine.bind;
 
-import meridian.sql.engine.functions.Body;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
 import java.util.Collections;
@@ -12,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.functions.Overload.Kind;

@@ -178,7 +178,7 @@ record ScalarBinder(Binder binder, Scope scope) {
     // Its errors belong at the place of the call, not at a place in this text.
     try {
       return binder.observer.inlined(
-              () -> binder.scalars(inner).bind(StatementParser.expression(text)));
+          () -> binder.scalars(inner).bind(StatementParser.expression(text)));
     } catch (SqlError invalid) {
       throw new SqlError(invalid.state(), String.valueOf(invalid.getMessage()));
     } finally {

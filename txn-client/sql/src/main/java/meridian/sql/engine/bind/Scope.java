@@ -1,12 +1,12 @@
 package meridian.sql.engine.bind;
 
-import meridian.sql.engine.types.Category;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.SqlState;
 
 /// The names that an expression can see: those of its own query, and then those further out.

@@ -1,12 +1,11 @@
 package meridian.sql.engine.bind;
 
-import meridian.sql.syntax.SqlError;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.Map;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -21,6 +20,7 @@ import meridian.sql.engine.tree.WindowSpec;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
 
 /// Binds one SELECT with its ORDER BY and LIMIT.
 ///
@@ -109,11 +109,16 @@ final class SelectBinder {
 
   private List<List<Scalar>> groupingSets(Query.Select select) {
     var bound = new IdentityHashMap<Expr, Scalar>();
-    List<List<Scalar>> sets = select.groupingSets().stream()
-        .map(
-            set ->
-                set.stream()
-                    .map(key -> bound.computeIfAbsent(key, _ -> sorting.key(key, Clause.GROUP_BY))) .toList()) .toList();
+    List<List<Scalar>> sets =
+        select.groupingSets().stream()
+            .map(
+                set ->
+                    set.stream()
+                        .map(
+                            key ->
+                                bound.computeIfAbsent(key, _ -> sorting.key(key, Clause.GROUP_BY)))
+                        .toList())
+            .toList();
     if (sets.size() > 1) {
       refuseTwinKeys(bound);
     }

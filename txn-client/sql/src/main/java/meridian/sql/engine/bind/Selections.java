@@ -1,16 +1,11 @@
 package meridian.sql.engine.bind;
 
-import java.util.Set;
-import meridian.sql.syntax.Token;
-import meridian.sql.engine.tree.Relation;
-import meridian.sql.engine.types.Type;
-import meridian.sql.engine.functions.Overload;
-import static meridian.sql.engine.types.PseudoType.VOID;
 import static meridian.sql.engine.json.JsonbType.JSONB;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.CharType.CHAR;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.OidType.OID;
+import static meridian.sql.engine.types.PseudoType.VOID;
 import static meridian.sql.engine.types.TextType.NAME;
 import static meridian.sql.engine.types.TextType.TEXT;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
@@ -18,8 +13,11 @@ import static meridian.sql.engine.types.Type.NO_MODIFIER;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Call;
 import meridian.sql.engine.tree.Scalars;
@@ -28,9 +26,11 @@ import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Withdrawn;
 
 /// Binds what selects a part of a value: names of columns, fields, subscripts and `*`.
@@ -110,18 +110,14 @@ record Selections(ScalarBinder scalars) {
                           .flatMap(one -> tableOid(one, name).stream()),
                       name))
           .or(() -> scope.findSource(parts).flatMap(Source::wholeRow))
-          .orElseThrow(
-              () ->
-                  Withdrawn.column(name, undefined(name, '"' + name + '"')));
+          .orElseThrow(() -> Withdrawn.column(name, undefined(name, '"' + name + '"')));
     }
     Source source =
         scope.source(scalars.binder().catalog.local(parts.subList(0, parts.size() - 1)));
     return Scope.only(source.find(name), name)
         .or(() -> tableOid(source, name))
         .or(() -> source.wholeRow().flatMap(row -> new Calls(scalars).asAttribute(name, row)))
-        .orElseThrow(
-            () ->
-                undefined(name, String.join(".", parts)));
+        .orElseThrow(() -> undefined(name, String.join(".", parts)));
   }
 
   private SqlError undefined(String name, String shown) {
@@ -252,14 +248,19 @@ record Selections(ScalarBinder scalars) {
         throw SqlError.unsupported("these subscripts of a name", "use substr");
       }
       return new Call(
-          Forms.BYTE_OF_NAME, CHAR, operand, subscript(subscripts.bounds().getFirst().upper().orElseThrow()));
+          Forms.BYTE_OF_NAME,
+          CHAR,
+          operand,
+          subscript(subscripts.bounds().getFirst().upper().orElseThrow()));
     }
     ArrayType array = arrayType(operand);
     List<Scalar> arguments =
         Relation.concat(
             List.of(operand),
             bounds(
-                subscripts, Scalars.integer(Integer.MIN_VALUE), Scalars.integer(Integer.MAX_VALUE)));
+                subscripts,
+                Scalars.integer(Integer.MIN_VALUE),
+                Scalars.integer(Integer.MAX_VALUE)));
     return subscripts.isSlice()
         ? new Call(Forms.SLICE, arguments, array.element().array(), operand.modifier())
         : new Call(Forms.ELEMENT, arguments, array.element(), operand.modifier());

@@ -1,6 +1,5 @@
 package meridian.sql.engine.bind;
 
-import java.util.function.IntFunction;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.engine.catalog.Table;
@@ -90,7 +90,8 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
   int named(Expr.Name column) {
     String first = column.parts().getFirst();
     int position = 0;
-    while (position < table.columns().size() && !table.columns().get(position).name().equals(first)) {
+    while (position < table.columns().size()
+        && !table.columns().get(position).name().equals(first)) {
       position++;
     }
     if (position == table.columns().size()) {
@@ -148,7 +149,8 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
 
   /// The value of a generated column is NULL until its row is complete.
   Scalar defaultOf(int position) {
-    if (isGenerated(position)) { return nullOf(position);
+    if (isGenerated(position)) {
+      return nullOf(position);
     }
     Scalar value = table.description().rules().get().defaults().get(position);
     return value != null ? value : assign(position, new Scalar.Constant(UNKNOWN, null));

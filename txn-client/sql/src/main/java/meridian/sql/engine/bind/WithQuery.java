@@ -79,11 +79,10 @@ final class WithQuery {
     return switch (state) {
       case State.Bound(var fields, var query) ->
           Result.of(new Relation.Shared(columns(fields), query), names(fields));
-      case State.Stepping(var fields, var previous) ->
-          {
- selfReferences++;
- yield Result.of(new Relation.PreviousRound(columns(fields), previous), names(fields));
-}
+      case State.Stepping(var fields, var previous) -> {
+        selfReferences++;
+        yield Result.of(new Relation.PreviousRound(columns(fields), previous), names(fields));
+      }
       case State.Silent _ ->
           throw SqlState.FEATURE_NOT_SUPPORTED.error(
               "WITH query \"%s\" does not have a RETURNING clause", written.name());

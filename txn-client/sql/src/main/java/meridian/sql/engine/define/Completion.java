@@ -1,9 +1,7 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.syntax.FunctionTypes;
-import meridian.sql.catalog.Extent;
-import java.util.Collection;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +16,7 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.TableDefinition;
@@ -26,6 +25,7 @@ import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Field;
+import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.SqlError;
 
 /// Completes the edits of a statement: it restores what the stored format requires, and derives the
@@ -76,7 +76,8 @@ record Completion(Draft draft) {
     for (long number : readers(changed)) {
       if (draft.stored().get(number) instanceof ViewDefinition view
           && draft.before.stored().definitions().get(number) instanceof ViewDefinition old
-          && fields(draft.catalog(), view).isEmpty() && fields(draft.before, old).isPresent()) {
+          && fields(draft.catalog(), view).isEmpty()
+          && fields(draft.before, old).isPresent()) {
         throw SqlError.unsupported(
             "this change, which the view " + view.name() + " cannot follow,",
             "drop the view first");

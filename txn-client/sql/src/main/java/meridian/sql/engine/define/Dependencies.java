@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.syntax.FunctionTypes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -25,7 +24,7 @@ import meridian.sql.engine.schema.GroupedViews;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.tree.Relation;
-import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.FunctionTypes;
 
 /// Finds what depends on a part of the catalog. As in PostgreSQL, that is of two kinds: what
 /// [belongs][#belongings] to it and is dropped silently, and its [users][#users], which need

@@ -1,22 +1,23 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.syntax.StatementParser;
-import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.FunctionTypes;
-import meridian.sql.syntax.FunctionSource.Parameter;
-import meridian.sql.syntax.FunctionSource;
-import meridian.sql.syntax.Expr;
-import meridian.sql.engine.types.Type;
-import meridian.sql.engine.types.SqlState;
-import meridian.sql.engine.types.Field;
-import meridian.sql.engine.schema.StoredTexts;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.List;
-import java.util.HashSet;
-import static meridian.sql.syntax.FunctionTypes.VOID;
-import static meridian.sql.syntax.FunctionTypes.TRIGGER;
 import static meridian.sql.syntax.FunctionTypes.RECORD;
+import static meridian.sql.syntax.FunctionTypes.TRIGGER;
+import static meridian.sql.syntax.FunctionTypes.VOID;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.FunctionSource.Parameter;
+import meridian.sql.syntax.FunctionTypes;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementParser;
 
 /// Checks the parameters and the result of a new function, whose types have their stored texts.
 record FunctionSignatures(Draft draft) {
@@ -92,7 +93,8 @@ record FunctionSignatures(Draft draft) {
 
   private static void checkPolymorphism(FunctionSource source) {
     Stream<String> results =
-        Stream.concat(source.outputs().stream().map(Parameter::type), source.resultTypes().stream());
+        Stream.concat(
+            source.outputs().stream().map(Parameter::type), source.resultTypes().stream());
     for (String result : results.filter(FunctionSignatures::isPolymorphic).toList()) {
       require(
           source.types().stream()

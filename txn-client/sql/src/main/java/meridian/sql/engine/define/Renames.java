@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.syntax.FunctionTypes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -15,6 +14,7 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SchemaStatement.Kind;
 import meridian.sql.syntax.SqlError;
@@ -99,7 +99,7 @@ record Renames(Draft draft) {
           draft.put(new Definition.Routine(old.number(), stored, old.source(), old.comment()));
       case Definition.UserType type -> {
         var dependencies = new Dependencies(draft.catalog());
-        
+
         draft.editAll(
             one ->
                 switch (one) {

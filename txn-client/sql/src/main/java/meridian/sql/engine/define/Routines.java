@@ -3,7 +3,6 @@ package meridian.sql.engine.define;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
@@ -38,7 +37,8 @@ record Routines(Draft draft) {
           case Definition.UserType own -> draft.names().of(own).sql();
           case TableDefinition own -> draft.names().of(own).sql();
           case null, default -> {
-            if ((element instanceof RecordType && !type.equals(RecordType.RECORD)) || (element.category() == Category.PSEUDO
+            if ((element instanceof RecordType && !type.equals(RecordType.RECORD))
+                || (element.category() == Category.PSEUDO
                     && !FunctionTypes.isBuiltIn(element.sqlName()))) {
               throw SqlError.unsupported(
                   "a parameter or result of type " + type, "see docs/sql/triggers.md");

@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.syntax.SchemaStatement.CreateComposite;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.catalog.Catalog;
@@ -13,6 +12,7 @@ import meridian.sql.syntax.SchemaStatement.AddLabel;
 import meridian.sql.syntax.SchemaStatement.AlterSequence;
 import meridian.sql.syntax.SchemaStatement.AlterTable;
 import meridian.sql.syntax.SchemaStatement.Comment;
+import meridian.sql.syntax.SchemaStatement.CreateComposite;
 import meridian.sql.syntax.SchemaStatement.CreateDomain;
 import meridian.sql.syntax.SchemaStatement.CreateEnum;
 import meridian.sql.syntax.SchemaStatement.CreateExtension;

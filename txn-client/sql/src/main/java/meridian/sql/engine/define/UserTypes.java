@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.engine.schema.Oids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import meridian.sql.engine.functions.Types;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Domains;
 import meridian.sql.engine.schema.Normalizer;
+import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.StoredQuery;
 import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.tree.Relation;

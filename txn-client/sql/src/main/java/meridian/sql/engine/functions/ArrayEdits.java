@@ -1,15 +1,16 @@
 package meridian.sql.engine.functions;
 
-import org.jspecify.annotations.Nullable;
-import meridian.sql.syntax.SqlError;
-import meridian.sql.engine.types.ArrayValue.Dimension;
-import meridian.sql.engine.types.ArrayValue;
-import java.util.OptionalInt;
-import java.util.List;
-import java.util.Collections;
-import java.util.Arrays;
-import java.util.ArrayList;
 import static meridian.sql.engine.types.SqlState.ARRAY_SUBSCRIPT_ERROR;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalInt;
+import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.ArrayValue.Dimension;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
 
 /// Assigns to elements and slices of arrays. An array of one dimension grows to include the
 /// subscripts, and the elements between are NULL.

@@ -1,17 +1,17 @@
 package meridian.sql.engine.functions;
 
-import org.jspecify.annotations.Nullable;
-import meridian.sql.engine.types.SqlState;
-import meridian.sql.engine.types.ArrayValue;
-import meridian.sql.engine.json.JsonbEdit;
-import meridian.sql.engine.json.Jsonb;
-import java.util.stream.IntStream;
-import java.util.stream.Gatherers;
-import java.util.OptionalInt;
-import java.util.List;
 import static meridian.sql.engine.json.JsonbType.JSONB;
-import static meridian.sql.engine.types.PseudoType.ANYARRAY;
 import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.PseudoType.ANYARRAY;
+
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import meridian.sql.engine.json.Jsonb;
+import meridian.sql.engine.json.JsonbEdit;
+import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.SqlState;
 
 /// The bodies of the [Forms] that assign to subscripts. Each takes the whole value, the new part,
 /// and then the subscripts.

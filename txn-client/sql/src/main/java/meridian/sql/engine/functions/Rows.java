@@ -1,6 +1,5 @@
 package meridian.sql.engine.functions;
 
-import meridian.sql.syntax.Token;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.PseudoType.ANY;
 
@@ -14,6 +13,7 @@ import meridian.sql.engine.functions.Overload.Kind;
 import meridian.sql.engine.functions.Overload.Volatility;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Token;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the rows that the families declare. A declaration names the parameters, then the result

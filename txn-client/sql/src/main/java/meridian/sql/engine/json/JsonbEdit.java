@@ -1,13 +1,13 @@
 package meridian.sql.engine.json;
 
-import meridian.sql.engine.types.ArrayValue;
-import java.util.Collections;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.engine.json.Json.Kind;
 import meridian.sql.engine.json.Json.Member;
+import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.SqlState;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package meridian.sql.engine.recorded;
 
-import meridian.sql.syntax.FunctionTypes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +28,7 @@ import meridian.sql.catalog.Tablespaces;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.Token;
 
 /// Fits a table of an earlier catalog into the current one. Rows and index entries do not contain
@@ -373,7 +373,7 @@ public final class RestoredTable {
     }
     for (Definition.Routine function : dependencies.all(Definition.Routine.class)) {
       names.add(function.name());
- if (counterpart(next, function).isEmpty() && hasRowTypes(target, function)) {
+      if (counterpart(next, function).isEmpty() && hasRowTypes(target, function)) {
         next =
             next.with(
                 new Definition.Routine(

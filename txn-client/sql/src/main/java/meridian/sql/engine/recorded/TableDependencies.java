@@ -58,8 +58,8 @@ final class TableDependencies {
       function.source().allTypes().forEach(this::searchSource);
       searchSource(function.source().body());
     } else if (definition instanceof Definition.CompositeType type) {
- type.types().forEach(this::searchSource);
- } else if (definition instanceof Definition.Domain domain) {
+      type.types().forEach(this::searchSource);
+    } else if (definition instanceof Definition.Domain domain) {
       searchSource(domain.source());
       domain.initial().ifPresent(term -> searchStored(term.sql()));
       domain.checks().forEach(check -> searchStored(check.condition().sql()));

@@ -46,8 +46,8 @@ final class Compilation {
     Names names = Names.outermost(signature.name());
     for (Field field : signature.isTrigger() ? TriggerSite.VARIABLES : signature.parameters()) {
       Variable variable = declare(field);
- inputs.add(variable);
- names = names.with(variable);
+      inputs.add(variable);
+      names = names.with(variable);
       names = signature.isTrigger() ? names : names.with("$" + types.size(), variable);
     }
     return names;

@@ -1,12 +1,11 @@
 package meridian.sql.engine.routine;
 
-import meridian.sql.syntax.FunctionSource.Mode;
-import java.util.Iterator;
 import static meridian.sql.engine.types.PseudoType.VOID;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.engine.StatementResult;
@@ -14,6 +13,7 @@ import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.FunctionSource.Mode;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Tokens;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +80,9 @@ final class Returns {
   private @Nullable Object valueOfOutputs(Activation call) {
     var values = new ArrayList<@Nullable Object>();
     outputs.forEach(output -> values.add(call.values[output.slot()]));
-    return outputs.size() == 1 ? values.getFirst() : new RecordValue(signature.resultFields().orElseThrow(), values);
+    return outputs.size() == 1
+        ? values.getFirst()
+        : new RecordValue(signature.resultFields().orElseThrow(), values);
   }
 
   /// Reads a statement after the word RETURN.

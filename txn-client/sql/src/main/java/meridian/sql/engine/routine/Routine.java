@@ -1,17 +1,14 @@
 package meridian.sql.engine.routine;
 
-import java.util.stream.IntStream;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import static meridian.sql.engine.types.PseudoType.TRIGGER;
-import static meridian.sql.engine.types.PseudoType.VOID;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import meridian.sql.engine.Execution;
 import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.functions.Body;
@@ -75,7 +72,8 @@ public final class Routine {
 
   /// Runs the body of DO.
   public static void run(String body, Execution execution) {
-    var _ = new Routine(Signature.ofBlock(), false, body, Volatility.VOLATILE, false)
+    var _ =
+        new Routine(Signature.ofBlock(), false, body, Volatility.VOLATILE, false)
             .call(List.of(), Optional.empty(), execution);
   }
 
@@ -101,7 +99,9 @@ public final class Routine {
         signature.result(),
         volatility,
         isStrict,
-        signature.modes().contains(FunctionSource.Mode.VARIADIC), List.copyOf(names), signature.defaults(),
+        signature.modes().contains(FunctionSource.Mode.VARIADIC),
+        List.copyOf(names),
+        signature.defaults(),
         signature.returnsSet() ? new SetCall(this) : new ValueCall(this));
   }
 

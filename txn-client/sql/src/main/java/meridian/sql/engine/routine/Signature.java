@@ -1,19 +1,20 @@
 package meridian.sql.engine.routine;
 
-import meridian.sql.syntax.FunctionSource.Mode;
-import meridian.sql.syntax.FunctionSource;
-import meridian.sql.engine.types.Type;
-import meridian.sql.engine.types.RecordType;
-import meridian.sql.engine.types.PseudoType;
-import meridian.sql.engine.types.Field;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import java.util.function.Function;
-import java.util.Optional;
-import java.util.List;
-import java.util.ArrayList;
-import static meridian.sql.engine.types.PseudoType.VOID;
 import static meridian.sql.engine.types.PseudoType.TRIGGER;
+import static meridian.sql.engine.types.PseudoType.VOID;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.PseudoType;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.FunctionSource.Mode;
 
 /// What a caller knows of a routine.
 ///

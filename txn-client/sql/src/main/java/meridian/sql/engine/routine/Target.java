@@ -1,11 +1,11 @@
 package meridian.sql.engine.routine;
 
-import meridian.sql.engine.functions.ArrayEdits;
 import static meridian.sql.engine.types.IntegerType.INT4;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.engine.functions.ArrayEdits;
 import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.ArrayValue;

@@ -28,7 +28,6 @@ import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.TypeName;
 
 /// One version of the stored definitions as the engine sees it, under one search path. Each object
 /// is bound when it is first used, so one that cannot be bound does not affect the others.
@@ -128,7 +127,8 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
   }
 
   private Field fieldOfText(String text) {
-    return new Binder(withSystem(), NeutralContext.INSTANCE, List.of()).type(ColumnTypes.parse(text));
+    return new Binder(withSystem(), NeutralContext.INSTANCE, List.of())
+        .type(ColumnTypes.parse(text));
   }
 
   private Field field(Definition.CompositeType.Attribute attribute) {

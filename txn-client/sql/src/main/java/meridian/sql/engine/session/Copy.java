@@ -76,7 +76,8 @@ record Copy(CopyOptions options, ClientEncoding valueEncoding, ClientEncoding li
               .ifPresent(name -> omitted.addAll(generatedColumns(name, running.catalog())));
           if (written.listsColumns()
               && plan.result().get().stream().map(Field::name).anyMatch(omitted::contains)) {
-            throw SqlState.INVALID_COLUMN_REFERENCE.error("generated columns cannot be used in COPY");
+            throw SqlState.INVALID_COLUMN_REFERENCE.error(
+                "generated columns cannot be used in COPY");
           }
           return plan.execute(List.of(), running, running.memory());
         },

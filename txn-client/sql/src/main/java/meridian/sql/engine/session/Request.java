@@ -74,6 +74,7 @@ sealed interface Request {
       implements Request {}
 
   /// @param table absent if the query is the user's
-  record CopyOut(Data query, Optional<List<String>> table, boolean listsColumns, CopyOptions options)
+  record CopyOut(
+      Data query, Optional<List<String>> table, boolean listsColumns, CopyOptions options)
       implements Request {}
 }

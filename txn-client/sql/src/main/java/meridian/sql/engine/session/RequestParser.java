@@ -235,9 +235,7 @@ final class RequestParser {
       return new Request.CopyIn(table, columns, options());
     }
     return new Request.CopyOut(
-        Copy.queryOf(table, columns),
-        Optional.of(table.name()), !columns.isEmpty(),
-        options());
+        Copy.queryOf(table, columns), Optional.of(table.name()), !columns.isEmpty(), options());
   }
 
   private CopyOptions options() {

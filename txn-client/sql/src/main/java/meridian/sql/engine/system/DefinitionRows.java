@@ -1,6 +1,5 @@
 package meridian.sql.engine.system;
 
-import meridian.sql.engine.types.RecordType;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +12,7 @@ import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
 

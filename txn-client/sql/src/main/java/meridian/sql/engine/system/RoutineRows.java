@@ -1,12 +1,11 @@
 package meridian.sql.engine.system;
 
-import meridian.sql.engine.types.ArrayType;
-import java.util.Optional;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,7 +16,7 @@ import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Oids;
-import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.FunctionSource;
@@ -61,7 +60,7 @@ record RoutineRows(DefinitionRows definitions) {
             .set("proargtypes", bound.parameters().stream().map(Type::oid).toList())
             .set("prosrc", source.body());
     rows.dependency(row, "n", "pg_namespace", definitions.schemaOf(function));
-    
+
     rows.comment(row, 0, function.comment());
     FunctionSource shown = definitions.texts().source(function);
     List<FunctionSource.Parameter> all = source.declared();

@@ -1,8 +1,8 @@
 package meridian.sql.engine.table;
 
-import java.util.function.BooleanSupplier;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDefinition;
@@ -38,7 +38,7 @@ final class RowFormat {
   }
 
   StoredRow encode(Value suffix, @Nullable Object[] values, BooleanSupplier isUpgraded) {
- var out = new TupleWriter(isUpgraded);
+    var out = new TupleWriter(isUpgraded);
     if (isNumbered) {
       out.raw(suffix.unsafeBytes());
     }

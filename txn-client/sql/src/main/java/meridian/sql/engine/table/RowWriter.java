@@ -197,7 +197,9 @@ public final class RowWriter {
 
   /// Stores a row that is [complete][#complete].
   public StoredRow insert(@Nullable Object[] values) {
-    StoredRow row = table.format.encode(suffix(Optional.empty(), values, this::freeNumber), values, storage::isUpgraded);
+    StoredRow row =
+        table.format.encode(
+            suffix(Optional.empty(), values, this::freeNumber), values, storage::isUpgraded);
     add(table.rows, new IndexEntry(rowKey(row.suffix()), true), row);
     table.secondary.forEach(index -> enter(index, row));
     return row;
@@ -206,7 +208,9 @@ public final class RowWriter {
   /// Replaces the present version of a row by one that is [complete][#complete].
   public StoredRow update(StoredRow old, @Nullable Object[] values) {
     lock(old);
-    StoredRow row = table.format.encode(suffix(Optional.of(old), values, this::freeNumber), values, storage::isUpgraded);
+    StoredRow row =
+        table.format.encode(
+            suffix(Optional.of(old), values, this::freeNumber), values, storage::isUpgraded);
     boolean isMoved = !row.suffix().equals(old.suffix());
     write(rowKey(old.suffix()), old.bytes(), isMoved ? null : row.bytes());
     if (isMoved) {

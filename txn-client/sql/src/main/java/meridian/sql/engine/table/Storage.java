@@ -1,10 +1,10 @@
 package meridian.sql.engine.table;
 
-import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import meridian.client.Database;
 import meridian.client.Known;
@@ -47,7 +47,9 @@ public final class Storage {
       Optional<RowLocks> locks,
       DeferredChecks deferred,
       long home,
-      Footprint footprint, WriteLog log, BooleanSupplier isUpgraded) {}
+      Footprint footprint,
+      WriteLog log,
+      BooleanSupplier isUpgraded) {}
 
   /// The first entries of a range.
   ///
@@ -87,7 +89,9 @@ public final class Storage {
     locks.ifPresent(all -> all.beginRun(footprint));
     cost.countRun();
     return new Storage(
-        new Run(requests, writer, locks, deferred, home, footprint, log, askedOnce(kv)), 0, Purpose.QUERY);
+        new Run(requests, writer, locks, deferred, home, footprint, log, askedOnce(kv)),
+        0,
+        Purpose.QUERY);
   }
 
   /// Begins a query of any size. It keeps nothing that it has read.
@@ -103,7 +107,9 @@ public final class Storage {
             new DeferredChecks(),
             home,
             new Footprint(Set.of(), UnaryOperator.identity()),
-            new WriteLog(), askedOnce(kv)), 0,
+            new WriteLog(),
+            askedOnce(kv)),
+        0,
         Purpose.QUERY);
   }
 
