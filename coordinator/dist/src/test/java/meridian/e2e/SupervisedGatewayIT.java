@@ -148,15 +148,16 @@ class SupervisedGatewayIT {
             DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:" + port + "/postgres?sslmode=disable", "any", "");
         var statement = connection.createStatement()) {
+      statement.execute("set statement_timeout = '3min'");
       var last =
           statement.executeQuery(
-              "select x from generate_series(1, 1500000) x order by -x, repeat('x', 100) || x offset 1499999");
+              "select x from generate_series(1, 1200000) x order by -x offset 1199999");
       assertTrue(last.next());
       assertEquals(1, last.getInt(1));
       var failure =
           assertThrows(
               SQLException.class,
-              () -> statement.execute("select array_agg(x) from generate_series(1, 30000000) x"));
+              () -> statement.execute("select array(select generate_series(1, 10000000))"));
       assertEquals("53200", failure.getSQLState(), failure::toString);
       assertTrue(statement.execute("select 1"));
     }

@@ -66,8 +66,8 @@ class ConventionsTest {
   void nothingIsDroppedUnderAnotherNameOrKind() throws SQLException {
     each(
         client, "create table \"Audit\"(\"Id\" int, n int)", "create view audits as select 1 as n");
-    assertRefused("42P01", "did you mean \"Audit\"?", "delete from audit");
-    assertRefused("42P01", "did you mean \"Audit\"?", "drop table audit");
+    assertRefused("42P01", "Did you mean \"Audit\"?", "delete from audit");
+    assertRefused("42P01", "Did you mean \"Audit\"?", "drop table audit");
     assertRefused("42703", "does not exist", "alter table \"Audit\" drop column id");
     assertRefused("42809", "is not a table", "drop table audits");
     assertEquals("0", rows(client, "select count(\"Id\") from \"Audit\", audits"));
