@@ -330,6 +330,20 @@ class OnlineSchemaChangeTest {
   }
 
   @Test
+  void droppingAHiddenColumnOrItsSourceDropsTheGuardsThatReadIt() throws SQLException {
+    String change = "alter table t add q int generated always as (u + 1) stored not null unique";
+    String before = schema();
+    assertTrue(dieAt(14, change));
+    assertEquals(3, table().unfinished().size());
+    each(c, "alter table t drop column " + table().columns().getLast().name());
+    assertEquals(before, schema());
+
+    assertTrue(dieAt(14, change));
+    each(c, "alter table t drop column u", "insert into t values (0)");
+    assertHealthy();
+  }
+
+  @Test
   void aCancelledChangeIsRolledBack() throws SQLException {
     String before = schema();
     try (Statement statement = c.createStatement()) {

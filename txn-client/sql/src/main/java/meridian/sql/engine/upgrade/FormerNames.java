@@ -14,7 +14,6 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
-import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.Names;
@@ -42,7 +41,7 @@ final class FormerNames {
 
   FormerNames(Catalog stored) {
     this.stored = stored;
-    this.names = new Names(stored, SearchPath.DEFAULT);
+    this.names = new Names(stored, List.of(QualifiedName.DEFAULT_SCHEMA));
     List<TableDefinition> tables = stored.all(TableDefinition.class);
     this.foldsOthers =
         tables.stream().anyMatch(this::isOfJdbc)

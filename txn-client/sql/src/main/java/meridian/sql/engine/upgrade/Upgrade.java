@@ -22,7 +22,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
-import meridian.sql.catalog.SearchPath;
+import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -61,7 +61,7 @@ public final class Upgrade {
   private BoundCatalog catalog;
 
   public Upgrade(Catalog stored) {
-    catalog = new BoundCatalog(stored, SearchPath.DEFAULT, Signatures.INSTANCE);
+    catalog = new BoundCatalog(stored, List.of(QualifiedName.DEFAULT_SCHEMA), Signatures.INSTANCE);
     Translation known = REMEMBERED.get(stored.database());
     if (known != null && known.stored.equals(stored)) {
       catalog = catalog.with(known.result);
