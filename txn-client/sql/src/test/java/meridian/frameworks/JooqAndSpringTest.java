@@ -85,7 +85,8 @@ class JooqAndSpringTest extends Served {
             new TransactionTemplate(new JdbcTransactionManager(source))
                 .executeWithoutResult(
                     status -> {
-                      jdbc.update("update t set n = n + 1");
+                      Integer read = jdbc.queryForObject("select n from t", Integer.class);
+                      jdbc.update("update t set n = ? + 1", read);
                       elsewhere.update("update t set n = n + 10");
                     }));
     assertEquals("10", Local.rows(c, "select n from t"));
