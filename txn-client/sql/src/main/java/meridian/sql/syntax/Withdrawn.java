@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Names the replacements for the common functions, types and forms of H2, which releases before
-/// 0.6.0 accepted. An error keeps PostgreSQL's SQLSTATE and message, and gets a hint.
+/// release 0.6.0 accepted. An error keeps PostgreSQL's SQLSTATE and message, and gets a hint.
 public final class Withdrawn {
   private static final Map<String, String> FUNCTIONS =
       table(

@@ -110,8 +110,8 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
         .allMatch(term -> StoredSql.isCurrent(term.sql()));
   }
 
-  /// Whether a restore computes a column's values. An earlier release may have stored an expression
-  /// that has no translation or is not immutable, and then the stored values are dumped instead.
+  /// Whether a restore computes a column's values. An upgraded table may have an expression that
+  /// has no translation or is not immutable, and then the stored values are dumped instead.
   boolean isComputed(ColumnDefinition column) {
     return generated(column)
         .map(StatementParser::expression)
@@ -331,7 +331,7 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
         .toList();
   }
 
-  /// Returns the parts whose texts are still in the dialect of an earlier release.
+  /// Returns the parts whose texts are still in H2's dialect.
   private Stream<String> untranslated() {
     var parts = new ArrayList<String>();
     for (ColumnDefinition column : table.visibleColumns()) {

@@ -147,7 +147,6 @@ public final class FormerKeys {
 
   private static SqlError refusal(String value) {
     return SqlError.unsupported(
-        "searching an index of an earlier release for " + value,
-        "drop the index, and create it again");
+        "searching an upgraded index for " + value, "drop the index, and create it again");
   }
 }

@@ -57,7 +57,7 @@ public final class JsonbType extends Type<Jsonb> {
   }
 
   /// Returns the text that a row holds for a value. A new value has no spaces between its tokens. A
-  /// loaded one keeps its text, because earlier releases did not normalize it, and their indexes
+  /// loaded one keeps its text, because the formats 1 to 4 did not normalize it, and their indexes
   /// can depend on it.
   public String storedText(Jsonb value) {
     String loaded = value.stored;

@@ -4,8 +4,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Token;
 
-/// Spells the texts that earlier releases could store, but no literal of PostgreSQL can hold: those
-/// with a NUL character or half of a surrogate pair. Dumps use this to restore them unchanged.
+/// Spells the texts that tables of the formats 1 to 4 can hold, but no literal of PostgreSQL can
+/// hold: those with a NUL character or half of a surrogate pair. Dumps use this to restore them
+/// unchanged.
 public final class FormerStrings {
   private static final Pattern ESCAPE = Pattern.compile("\\\\(\\p{XDigit}{4})");
 

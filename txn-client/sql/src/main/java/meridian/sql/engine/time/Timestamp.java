@@ -13,8 +13,8 @@ import meridian.sql.syntax.SqlError;
 /// this value as an instant; with UTC, it gives the result for a local time.
 ///
 /// @param micros the microseconds since 2000-01-01 00:00:00
-/// @param nanos the nanoseconds beyond them. Only a value that an earlier release has stored in a
-///   column of more than six decimal places has any, and computations drop them.
+/// @param nanos the nanoseconds beyond them. Only a value in an upgraded table's column of more
+///   than six decimal places has any, and computations drop them.
 public record Timestamp(long micros, int nanos) implements Comparable<Timestamp> {
   public static final Timestamp INFINITY = new Timestamp(Long.MAX_VALUE);
   public static final Timestamp MINUS_INFINITY = new Timestamp(Long.MIN_VALUE);

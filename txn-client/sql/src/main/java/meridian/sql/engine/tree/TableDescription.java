@@ -51,8 +51,8 @@ public record TableDescription(
         new Rules(Map.of(), Map.of(), List.of(), Map.of(), List.of(), List.of());
   }
 
-  /// The value that a column gets whenever other columns of its row change. Only an earlier release
-  /// can have defined it.
+  /// The value that a column gets whenever other columns of its row change. Only a definition of
+  /// the formats 1 to 4 can have one.
   public record OnUpdate(int position, Function<Context, @Nullable Object> value) {}
 
   /// A CHECK constraint.
