@@ -340,6 +340,18 @@ class LargeChangesTest {
   }
 
   @Test
+  void aConflictAfterPiecesAsksForNoRetry() throws SQLException {
+    try (Connection other = local.connect()) {
+      for (String first : List.of("update t set n = n + 1", "select 1")) {
+        each(c, "begin", first, "select sum(n) from keyless", "delete from t where id = 1");
+        each(other, "insert into keyless values (1)");
+        assertEquals(first.startsWith("update") ? "55000" : "40001", state(c, "commit"));
+      }
+    }
+    assertEquals("100", rows(c, "select count(*) from t where n = id + 1"));
+  }
+
+  @Test
   void piecesKeepTheRangeOfTheirKeys() throws SQLException {
     each(c, "insert into t select x, x from generate_series(101, 5000) x");
     try (var client = new Client(local.database())) {

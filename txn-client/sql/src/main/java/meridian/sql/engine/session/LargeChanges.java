@@ -170,15 +170,18 @@ record LargeChanges(Environment environment, Transactions transactions, Portal p
     }
   }
 
-  /// Returns an error that no framework takes for a rollback, which it would answer with a retry.
   private SqlError unfinished(String committed, RuntimeException failure) {
-    SqlError cause = translated(failure);
+    return unfinished("the statement", committed, translated(failure));
+  }
+
+  /// Returns an error that no framework takes for a rollback, which it would answer with a retry.
+  static SqlError unfinished(String subject, String committed, SqlError cause) {
     var error =
         new SqlError(
             cause.state().equals(UNKNOWN_OUTCOME)
                 ? UNKNOWN_OUTCOME
                 : SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.code(),
-            "the statement is unfinished, and " + committed + ": " + cause.getMessage());
+            subject + " is unfinished, and " + committed + ": " + cause.getMessage());
     cause.part(SqlError.Part.DETAIL).ifPresent(detail -> error.with(SqlError.Part.DETAIL, detail));
     error.initCause(cause);
     return error;

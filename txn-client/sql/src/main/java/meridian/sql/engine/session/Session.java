@@ -492,7 +492,7 @@ public final class Session implements AutoCloseable {
     try {
       return environment.cancellation.during(environment.timeout(), work);
     } catch (RuntimeException failed) {
-      RuntimeException reported = translated(failed);
+      RuntimeException reported = transactions.reported(translated(failed));
       transactions.fail();
       throw reported;
     } finally {

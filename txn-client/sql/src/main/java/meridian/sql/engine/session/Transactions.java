@@ -48,6 +48,9 @@ final class Transactions {
 
   private boolean hasCommitFailed;
 
+  /// Whether a statement in pieces has committed the beginning of the block.
+  private boolean hasCommittedPart;
+
   Transactions(Environment environment) {
     this.environment = environment;
     this.autocommit = new Autocommit(environment);
@@ -96,6 +99,14 @@ final class Transactions {
     if (!isExplicit) {
       end(true, portal);
     }
+  }
+
+  /// Returns the error to report. A conflict asks the client to repeat the transaction, which would
+  /// apply any committed part of it twice.
+  RuntimeException reported(RuntimeException failure) {
+    return hasCommittedPart && failure instanceof SqlError error && error.state().startsWith("40")
+        ? LargeChanges.unfinished("the transaction", "its beginning has been committed", error)
+        : failure;
   }
 
   /// Aborts the transaction after an error.
@@ -152,6 +163,7 @@ final class Transactions {
         ending.get().commit(portal);
         hasCommitFailed = false;
       }
+      hasCommittedPart = false;
       hasCommitted = true;
     } finally {
       cursors.endTransaction(hasCommitted);
@@ -159,6 +171,7 @@ final class Transactions {
   }
 
   void rollback() {
+    hasCommittedPart = false;
     try {
       leave()
           .ifPresent(
@@ -315,7 +328,13 @@ final class Transactions {
     portal.time = open.get().state.time;
     block = Optional.empty();
     try {
-      return open.get().suspended(portal, work);
+      return open.get()
+          .suspended(
+              portal,
+              () -> {
+                hasCommittedPart = true;
+                return work.get();
+              });
     } finally {
       block = open;
     }
