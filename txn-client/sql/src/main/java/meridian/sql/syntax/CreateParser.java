@@ -61,8 +61,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     boolean hasElements =
         kind == Kind.TABLE
             && in.is("(")
-            && !in.peek(2).is(",")
-            && !(in.peek(2).is(")") && !in.peek(1).is(")"));
+            && !in.peek(2).is(",") && !(in.peek(2).is(")") && !in.peek(1).is(")"));
     var elements =
         new ArrayList<TableElement>(
             hasElements ? in.enclosedList(common.elements()::element) : List.of());
@@ -134,7 +133,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     common.elements().ignoredParameters();
     in.expect("AS");
     String query = query();
-    in.refuse("WITH", "views cannot be changed, so they have no CHECK OPTION");
+    in.refuse("WITH", "a view has no CHECK OPTION, so add a CHECK to its table");
     return new SchemaStatement.CreateView(name, replaces, columns, query);
   }
 

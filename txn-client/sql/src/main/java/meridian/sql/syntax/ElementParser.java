@@ -1,5 +1,8 @@
 package meridian.sql.syntax;
 
+import meridian.sql.syntax.TableElement.Copied;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +24,23 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
           "replicated|tablespace_column|primary_key|key_column|fillfactor|parallel_workers|deduplicate_items|fastupdate|pages_per_range|autosummarize|buffering|gin_pending_list_limit|n_distinct(_inherited)?|toast_tuple_target|user_catalog_table|security_(barrier|invoker)|oids|(toast\\.)?(log_autovacuum|autovacuum|vacuum)_\\w+");
 
   TableElement element() {
-    in.refuse("LIKE", "use CREATE TABLE ... AS SELECT");
-    return isAtConstraint() ? constraint() : column(in.name());
+    return in.take("LIKE") ? like() : isAtConstraint() ? constraint() : column(in.name());
+  }
+
+  private TableElement like() {
+    List<String> table = in.qualifiedName();
+    Set<Copied> included = EnumSet.noneOf(Copied.class);
+    while (in.is("INCLUDING") || in.is("EXCLUDING")) {
+      boolean includes = in.next().is("INCLUDING");
+      List<Copied> named =
+          Arrays.stream(Copied.values()).filter(one -> in.is("ALL") || in.is(one.name())).toList();
+      if (named.isEmpty()) {
+        throw in.unexpected();
+      }
+      in.next();
+      named.forEach(includes ? included::add : included::remove);
+    }
+    return new TableElement.Like(table, included);
   }
 
   boolean isAtConstraint() {

@@ -160,7 +160,7 @@ record FunctionParser(Tokens in) {
   /// Reads from after CREATE TRIGGER.
   Statement trigger(boolean replaces, ElementParser elements) {
     String name = in.name();
-    in.refuse("INSTEAD OF", "views cannot be changed");
+    in.refuse("INSTEAD OF", "put the trigger on the table");
     boolean isBefore = in.expectAny("BEFORE", "AFTER").equals("BEFORE");
     var events = EnumSet.noneOf(TriggerSource.Event.class);
     List<String> columns = List.of();

@@ -1,5 +1,6 @@
 package meridian.sql.syntax;
 
+import java.util.Set;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +17,22 @@ public sealed interface TableElement {
       Optional<Value> value,
       List<Constraint> constraints)
       implements TableElement {}
+
+  /// LIKE, with what it copies besides the columns.
+  record Like(List<String> table, Set<Copied> included) implements TableElement {}
+
+  /// The words after INCLUDING and EXCLUDING.
+  enum Copied {
+    COMMENTS,
+    COMPRESSION,
+    CONSTRAINTS,
+    DEFAULTS,
+    GENERATED,
+    IDENTITY,
+    INDEXES,
+    STATISTICS,
+    STORAGE
+  }
 
   /// The clause that gives a column its values.
   sealed interface Value {}

@@ -64,7 +64,8 @@ final class ChangeBinder {
   static Command.Write copy(Binder binder, From.Table table, List<Expr.Name> columns) {
     var change = new ChangeBinder(binder, Scope.outermost().inner(), table, List.of());
     Target target = change.target;
-    List<Integer> positions = target.copied(columns);
+    target.requireTable(SqlState.WRONG_OBJECT_TYPE, "COPY");
+ List<Integer> positions = target.copied(columns);
     List<Column> row = target.newRow();
     var input =
         new Relation.Returned(
@@ -163,6 +164,7 @@ final class ChangeBinder {
   /// Each value is computed only for the rows that take its branch.
   private Change merge(Statement.Merge merge) {
     checkReachable(merge.branches());
+ target.requireTable(SqlState.FEATURE_NOT_SUPPORTED, "MERGE");
     List<Column> row = target.newRow();
     Column version = binder.newColumn(BYTEA, NO_MODIFIER);
     FromBinder.Item source = new FromBinder(binder, scope).bind(List.of(merge.source()));

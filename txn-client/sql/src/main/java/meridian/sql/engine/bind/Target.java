@@ -1,5 +1,7 @@
 package meridian.sql.engine.bind;
 
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.catalog.View;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
 import java.util.ArrayList;
@@ -24,13 +26,18 @@ import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 
 /// The table that a statement changes, and the rules for assigning to its columns.
-record Target(Binder binder, ChangeableTable table, List<String> name) {
+///
+/// @param view present if the statement names that instead, and so sees only its rows and columns
+record Target(Binder binder, ChangeableTable table, List<String> name, Optional<ChangeableView> view) {
   static Target of(Binder binder, From.Table written) {
     String name = String.join(".", written.name());
-    if (binder.catalog.view(written.name()).isPresent()) {
-      throw SqlError.unsupported("changing the view " + name, "change its table").at(written.at());
-    }
     binder.observer.relation(written);
+    Optional<View> view = binder.catalog.view(written.name());
+    if (view.isPresent()) {
+      ChangeableView through = ChangeableView.of(binder, view.get());
+      return new Target(
+          binder, through.table(), nameOf(written, view.get().schema()), Optional.of(through));
+    }
     Table table =
         binder
             .catalog
@@ -47,14 +54,27 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
       binder.failLater(
           SqlState.WRONG_OBJECT_TYPE.error("cannot change materialized view \"%s\"", name));
     }
-    return new Target(
-        binder,
-        changeable,
-        written
-            .alias()
-            .name()
-            .map(List::of)
-            .orElse(List.of(table.schema(), written.name().getLast())));
+    return new Target(binder, changeable, nameOf(written, table.schema()), Optional.empty());
+  }
+
+  private static List<String> nameOf(From.Table written, String schema) {
+    return written.alias().name().map(List::of).orElse(List.of(schema, written.name().getLast()));
+  }
+
+  /// Refuses a view, for a statement that PostgreSQL allows only on a table.
+  void requireTable(SqlState state, String command) {
+    if (view.isPresent()) {
+      throw state.error("cannot execute %s on view \"%s\"", command, rowType().name());
+    }
+  }
+
+  private RecordType rowType() {
+    return view.map(ChangeableView::rowType).orElse(table.rowType());
+  }
+
+  /// The columns that the statement can name.
+  private List<Field> fields() {
+    return rowType().fields().orElseThrow();
   }
 
   /// Returns new columns for one row of the table.
@@ -69,41 +89,44 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
   }
 
   Source source(List<String> alias, List<Column> row) {
+    List<? extends Scalar> values =
+        view.isEmpty() ? row : Scalar.map(view.get().values(), one -> view.get().over(row, one));
     List<Output> outputs =
-        IntStream.range(0, row.size())
-            .mapToObj(i -> new Output(table.columns().get(i).name(), row.get(i)))
+        IntStream.range(0, values.size())
+            .mapToObj(i -> new Output(fields().get(i).name(), values.get(i)))
             .toList();
     return new Source(
-        alias, outputs, Optional.of(Constructors.row(outputs, table.rowType())), true, List.of());
+        alias, outputs, Optional.of(Constructors.row(outputs, rowType())), true, List.of());
   }
 
   /// Reads the table into the columns of a row, and the row's version.
   Relation scan(List<Column> row, Column version) {
-    return new Relation.Scan(
-        table,
-        Relation.concat(row, List.of(version)),
-        Relation.concat(
-            IntStream.range(0, row.size()).boxed().toList(), List.of(ChangeableTable.VERSION)),
-        Access.all(table.indexes().getFirst()));
+    var scan =
+        new Relation.Scan(
+            table,
+            Relation.concat(row, List.of(version)),
+            Relation.concat(
+                IntStream.range(0, row.size()).boxed().toList(), List.of(ChangeableTable.VERSION)),
+            Access.all(table.indexes().getFirst()));
+    return view.isEmpty()
+        ? scan
+        : new Relation.Filter(scan, view.get().over(row, view.get().condition()));
   }
 
-  int named(Expr.Name column) {
+  private int named(Expr.Name column) {
     String first = column.parts().getFirst();
+    List<Field> fields = fields();
     int position = 0;
-    while (position < table.columns().size()
-        && !table.columns().get(position).name().equals(first)) {
+    while (position < fields.size() && !fields.get(position).name().equals(first)) {
       position++;
     }
-    if (position == table.columns().size()) {
+    if (position == fields.size()) {
       throw SqlState.UNDEFINED_COLUMN
-          .error("column \"%s\" of relation \"%s\" does not exist", first, table.rowType().name())
+          .error("column \"%s\" of relation \"%s\" does not exist", first, rowType().name())
           .at(column.at());
     }
     if (column.parts().size() > 1) {
-      throw SqlError.unsupported("assignment to a field", "assign the whole value").at(column.at());
-    }
-    return position;
-  }
+      throw SqlError.unsupported("assignment to a field", "assign the whole value").at(column.at()); } return view.isEmpty() ? position : view.get().position(position); }
 
   private int position(Expr column) {
     return named((Expr.Name) (column instanceof Expr.Subscripts part ? part.operand() : column));
@@ -185,7 +208,7 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
     List<? extends Expr> columns =
         !insert.columns().isEmpty()
             ? insert.columns()
-            : table.columns().stream().map(one -> new Expr.Name(0, List.of(one.name()))).toList();
+            : fields().stream().map(one -> new Expr.Name(0, List.of(one.name()))).toList();
     if (row.size() > columns.size()) {
       throw SqlState.SYNTAX_ERROR.error("INSERT has more expressions than target columns");
     }

@@ -32,6 +32,7 @@ record Tables(Draft draft) {
     var columns = new Columns(draft);
     var written = new ArrayList<TableElement.Column>();
     var constraints = new ArrayList<TableElement.Constraint>();
+ var templates = new ArrayList<TableTemplate>();
     for (TableElement element : statement.elements()) {
       switch (element) {
         case TableElement.Column column -> {
@@ -39,6 +40,12 @@ record Tables(Draft draft) {
           constraints.addAll(column.constraints());
         }
         case TableElement.Constraint constraint -> constraints.add(constraint);
+        case TableElement.Like like -> {
+          TableTemplate template = TableTemplate.of(draft, like);
+          templates.add(template);
+          written.addAll(template.columns());
+          constraints.addAll(template.constraints());
+        }
       }
     }
     List<Field> fields = written.stream().map(columns::field).toList();
@@ -48,6 +55,7 @@ record Tables(Draft draft) {
     written.forEach(column -> columns.declare(table, column));
     written.forEach(column -> columns.bindValue(table, column));
     new Constraints(draft).addAll(table, constraints);
+ templates.forEach(template -> template.complete(table));
     draft.edit(table, empty -> empty.mapConstraints(one -> one.valid(true)));
   }
 
