@@ -61,7 +61,8 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     boolean hasElements =
         kind == Kind.TABLE
             && in.is("(")
-            && !in.peek(2).is(",") && !(in.peek(2).is(")") && !in.peek(1).is(")"));
+            && !in.peek(2).is(",")
+            && !(in.peek(2).is(")") && !in.peek(1).is(")"));
     var elements =
         new ArrayList<TableElement>(
             hasElements ? in.enclosedList(common.elements()::element) : List.of());

@@ -1,9 +1,8 @@
 package meridian.sql.syntax;
 
-import meridian.sql.syntax.TableElement.Copied;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.TableElement.Constraint;
+import meridian.sql.syntax.TableElement.Copied;
 
 /// Parses columns and constraints.
 record ElementParser(Tokens in, ExpressionParser expressions) {

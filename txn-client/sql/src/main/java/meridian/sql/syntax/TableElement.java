@@ -1,8 +1,8 @@
 package meridian.sql.syntax;
 
-import java.util.Set;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// A column or a constraint, in CREATE TABLE or after ADD.
 public sealed interface TableElement {

@@ -65,7 +65,7 @@ final class ChangeBinder {
     var change = new ChangeBinder(binder, Scope.outermost().inner(), table, List.of());
     Target target = change.target;
     target.requireTable(SqlState.WRONG_OBJECT_TYPE, "COPY");
- List<Integer> positions = target.copied(columns);
+    List<Integer> positions = target.copied(columns);
     List<Column> row = target.newRow();
     var input =
         new Relation.Returned(
@@ -164,7 +164,7 @@ final class ChangeBinder {
   /// Each value is computed only for the rows that take its branch.
   private Change merge(Statement.Merge merge) {
     checkReachable(merge.branches());
- target.requireTable(SqlState.FEATURE_NOT_SUPPORTED, "MERGE");
+    target.requireTable(SqlState.FEATURE_NOT_SUPPORTED, "MERGE");
     List<Column> row = target.newRow();
     Column version = binder.newColumn(BYTEA, NO_MODIFIER);
     FromBinder.Item source = new FromBinder(binder, scope).bind(List.of(merge.source()));

@@ -1,19 +1,19 @@
 package meridian.sql.engine.bind;
 
-import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Query;
-import meridian.sql.syntax.From;
-import meridian.sql.engine.types.SqlState;
-import meridian.sql.engine.types.RecordType;
-import meridian.sql.engine.tree.Scalars;
-import meridian.sql.engine.tree.Scalar.Column;
-import meridian.sql.engine.tree.Scalar;
-import meridian.sql.engine.tree.Relation;
-import meridian.sql.engine.tree.ChangeableTable;
-import meridian.sql.engine.catalog.View;
-import java.util.Set;
-import java.util.List;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import meridian.sql.engine.catalog.View;
+import meridian.sql.engine.tree.ChangeableTable;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.From;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
 
 /// A view through which a table can be changed. It selects rows and columns of that one table,
 /// perhaps through other such views.

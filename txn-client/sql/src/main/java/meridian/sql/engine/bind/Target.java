@@ -1,7 +1,5 @@
 package meridian.sql.engine.bind;
 
-import meridian.sql.engine.types.RecordType;
-import meridian.sql.engine.catalog.View;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
 import java.util.ArrayList;
@@ -13,12 +11,14 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.tree.Access;
 import meridian.sql.engine.tree.ChangeableTable;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
@@ -28,7 +28,8 @@ import meridian.sql.syntax.Statement;
 /// The table that a statement changes, and the rules for assigning to its columns.
 ///
 /// @param view present if the statement names that instead, and so sees only its rows and columns
-record Target(Binder binder, ChangeableTable table, List<String> name, Optional<ChangeableView> view) {
+record Target(
+    Binder binder, ChangeableTable table, List<String> name, Optional<ChangeableView> view) {
   static Target of(Binder binder, From.Table written) {
     String name = String.join(".", written.name());
     binder.observer.relation(written);
@@ -126,7 +127,10 @@ record Target(Binder binder, ChangeableTable table, List<String> name, Optional<
           .at(column.at());
     }
     if (column.parts().size() > 1) {
-      throw SqlError.unsupported("assignment to a field", "assign the whole value").at(column.at()); } return view.isEmpty() ? position : view.get().position(position); }
+      throw SqlError.unsupported("assignment to a field", "assign the whole value").at(column.at());
+    }
+    return view.isEmpty() ? position : view.get().position(position);
+  }
 
   private int position(Expr column) {
     return named((Expr.Name) (column instanceof Expr.Subscripts part ? part.operand() : column));

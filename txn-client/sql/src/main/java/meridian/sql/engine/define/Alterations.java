@@ -64,7 +64,8 @@ record Alterations(Draft draft) {
             || change instanceof AddIdentity
             || change instanceof SetIdentity
             || change instanceof DropIdentity)) {
-      throw SqlError.unsupported("a default or an identity in a view", "give it to the column of the table");
+      throw SqlError.unsupported(
+          "a default or an identity in a view", "give it to the column of the table");
     }
     long table = draft.lookup().table(statement.name()).number();
     draft.requireSettled(draft.table(table), "ALTER TABLE");

@@ -1,38 +1,38 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.syntax.TableElement.Copied;
-import meridian.sql.syntax.TableElement;
-import meridian.sql.syntax.StatementParser;
-import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.SequenceOptions.Option;
-import meridian.sql.syntax.SequenceOptions;
-import meridian.sql.syntax.SchemaStatement.CreateIndex;
-import meridian.sql.syntax.SchemaStatement;
-import meridian.sql.engine.types.Field;
-import meridian.sql.engine.types.ArrayType;
-import meridian.sql.engine.system.ObjectTexts;
-import meridian.sql.engine.system.KeyTexts;
-import meridian.sql.engine.schema.Oids;
-import meridian.sql.engine.schema.Names;
-import meridian.sql.engine.schema.ColumnTypes;
-import meridian.sql.catalog.TableDefinition;
-import meridian.sql.catalog.StoredSql;
-import meridian.sql.catalog.SchemaChangeGuards;
-import meridian.sql.catalog.QualifiedName;
-import meridian.sql.catalog.IndexExpressions;
-import meridian.sql.catalog.IndexDefinition;
-import meridian.sql.catalog.ExpiryPolicy;
-import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.catalog.ColumnDefinition.Filling;
-import meridian.sql.catalog.ColumnDefinition;
-import java.util.function.Supplier;
-import java.util.Set;
-import java.util.OptionalLong;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.ExpiryPolicy;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.SchemaChangeGuards;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.schema.ColumnTypes;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.system.KeyTexts;
+import meridian.sql.engine.system.ObjectTexts;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.Field;
+import meridian.sql.syntax.SchemaStatement;
+import meridian.sql.syntax.SchemaStatement.CreateIndex;
+import meridian.sql.syntax.SequenceOptions;
+import meridian.sql.syntax.SequenceOptions.Option;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementParser;
+import meridian.sql.syntax.TableElement;
+import meridian.sql.syntax.TableElement.Copied;
 
 /// The table that LIKE names. It describes its parts as the statements that create them would.
 record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
@@ -40,7 +40,8 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
     if (draft.names().type(like.table()).orElse(null) instanceof Definition.CompositeType
         || (draft.names().relation(like.table()).isEmpty()
             && draft.catalog().withSystem().table(like.table()).isPresent())) {
-      throw SqlError.unsupported("LIKE with a composite type or a system table", "list the columns");
+      throw SqlError.unsupported(
+          "LIKE with a composite type or a system table", "list the columns");
     }
     return new TableTemplate(
         draft, draft.lookup().table(like.table(), "LIKE with a view"), like.included());
@@ -54,7 +55,9 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
     Field field = draft.catalog().field(column);
     String type =
         Oids.owner(draft.stored(), field.type().oid())
-            .map(own -> draft.names().of(own).sql() + (field.type() instanceof ArrayType ? "[]" : ""))
+            .map(
+                own ->
+                    draft.names().of(own).sql() + (field.type() instanceof ArrayType ? "[]" : ""))
             .orElseGet(() -> ColumnTypes.declared(field.type(), field.modifier()));
     return new TableElement.Column(
         column.name(),
@@ -113,7 +116,8 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
   private void requireTranslated(String stored) {
     if (!StoredSql.isCurrent(stored)) {
       throw SqlError.unsupported(
-          "copying an expression of " + table.name() + " that is in H2's dialect", "list the columns");
+          "copying an expression of " + table.name() + " that is in H2's dialect",
+          "list the columns");
     }
   }
 
@@ -125,7 +129,8 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
       if (SchemaChangeGuards.isGuard(one.name()) || one.name().equals(expiry)) {
         continue;
       }
-      if (one instanceof ConstraintDefinition.Check check && included.contains(Copied.CONSTRAINTS)) {
+      if (one instanceof ConstraintDefinition.Check check
+          && included.contains(Copied.CONSTRAINTS)) {
         copies.add(
             new TableElement.Check(Optional.of(Names.of(check)), text(check.expression()), false));
       } else if (one instanceof ConstraintDefinition.Unique key

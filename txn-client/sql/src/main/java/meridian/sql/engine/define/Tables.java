@@ -32,7 +32,7 @@ record Tables(Draft draft) {
     var columns = new Columns(draft);
     var written = new ArrayList<TableElement.Column>();
     var constraints = new ArrayList<TableElement.Constraint>();
- var templates = new ArrayList<TableTemplate>();
+    var templates = new ArrayList<TableTemplate>();
     for (TableElement element : statement.elements()) {
       switch (element) {
         case TableElement.Column column -> {
@@ -55,7 +55,7 @@ record Tables(Draft draft) {
     written.forEach(column -> columns.declare(table, column));
     written.forEach(column -> columns.bindValue(table, column));
     new Constraints(draft).addAll(table, constraints);
- templates.forEach(template -> template.complete(table));
+    templates.forEach(template -> template.complete(table));
     draft.edit(table, empty -> empty.mapConstraints(one -> one.valid(true)));
   }
 

@@ -101,10 +101,17 @@ information_schema.domain_constraints
   from pg_constraint join pg_namespace n on n.oid = connamespace join pg_type t on t.oid = contypid
 
 information_schema.element_types
-  select table_catalog object_catalog, table_schema object_schema, table_name object_name, 'TABLE' object_type,
-    dtd_identifier collection_type_identifier, 'a' || dtd_identifier::text dtd_identifier, udt_catalog, udt_schema, e.typname udt_name,
-    case e.typtype when 'e' then 'USER-DEFINED' else format_type(e.oid, null) end data_type
-  from information_schema.columns join pg_namespace n on nspname = udt_schema
+  select udt_catalog object_catalog, object_schema, object_name, object_type, dtd_identifier collection_type_identifier,
+    'a' || dtd_identifier::text dtd_identifier, udt_catalog, udt_schema, e.typname udt_name,
+    case e.typtype when 'e' then 'USER-DEFINED' when 'c' then 'USER-DEFINED' else format_type(e.oid, null) end data_type
+  from (
+      select table_schema object_schema, table_name object_name, 'TABLE' object_type, dtd_identifier, data_type, udt_catalog,
+        udt_schema, udt_name
+      from information_schema.columns
+      union all
+      select specific_schema, specific_name, 'ROUTINE', dtd_identifier, data_type, udt_catalog, udt_schema, udt_name
+      from information_schema.parameters) o
+    join pg_namespace n on nspname = udt_schema
     join pg_type a on a.typname = udt_name and a.typnamespace = n.oid join pg_type e on e.oid = a.typelem
   where data_type = 'ARRAY'
 
@@ -181,7 +188,7 @@ information_schema.view_table_usage
 information_schema.routines
   select current_database() specific_catalog, nspname specific_schema, proname || '_' || p.oid specific_name,
     current_database() routine_catalog, nspname routine_schema, proname routine_name, 'FUNCTION' routine_type,
-    case t.typcategory when 'A' then 'ARRAY' when 'E' then 'USER-DEFINED' else format_type(t.oid, null) end data_type,
+    case when t.typcategory = 'A' then 'ARRAY' when t.typnamespace <> 11 then 'USER-DEFINED' else format_type(t.oid, null) end data_type,
     t.typname type_udt_name, case lanname when 'sql' then 'SQL' else 'EXTERNAL' end routine_body, prosrc routine_definition,
     upper(lanname) external_language, case provolatile when 'i' then 'YES' else 'NO' end is_deterministic,
     'INVOKER' security_type
@@ -208,7 +215,8 @@ information_schema.collations
 
 information_schema.parameters
   select current_database() specific_catalog, n.nspname specific_schema, proname || '_' || p.oid specific_name,
-    a.position ordinal_position, case when proargmodes[a.position] = 't' then 'OUT' else 'IN' end parameter_mode,
+    a.position ordinal_position,
+    case proargmodes[a.position] when 'b' then 'INOUT' when 'o' then 'OUT' when 't' then 'OUT' else 'IN' end parameter_mode,
     'NO' is_result, 'NO' as_locator, nullif(proargnames[a.position], '') parameter_name,
     case t.typcategory when 'A' then 'ARRAY' else case tn.oid when 11 then format_type(t.oid, null) else 'USER-DEFINED' end end
       data_type,

@@ -43,7 +43,7 @@ SELECT * FROM information_schema.constraint_column_usage ORDER BY 7;
 SELECT * FROM information_schema.constraint_table_usage ORDER BY 6;
 SELECT * FROM information_schema.referential_constraints;
 SELECT * FROM information_schema.view_table_usage;
-SELECT object_name, data_type, udt_name FROM information_schema.element_types WHERE object_schema = 'public';
+SELECT split_part(object_name, '_', 1) AS name, data_type, udt_name FROM information_schema.element_types WHERE object_schema = 'public' ORDER BY 1;
 SELECT routine_name, data_type, routine_body, external_language, is_deterministic FROM information_schema.routines WHERE routine_schema = 'public' ORDER BY 1;
 SELECT parameter_name, ordinal_position, parameter_mode, data_type, udt_name FROM information_schema.parameters WHERE specific_schema = 'public' ORDER BY 1;
 SELECT trigger_name, event_manipulation, action_order, action_statement, action_orientation, action_timing FROM information_schema.triggers ORDER BY 2;
