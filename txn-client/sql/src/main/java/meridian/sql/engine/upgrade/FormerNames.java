@@ -72,6 +72,8 @@ final class FormerNames {
       case Definition.UserType type -> type.identified(type.number(), qualified(type.name()));
       case Definition.Schema(long number, String name) ->
           new Definition.Schema(number, foldedIf(foldsOthers, name));
+      case Definition.Extension(long number, String name, String schema) ->
+          new Definition.Extension(number, name, foldedIf(foldsOthers, schema));
       case Definition.Routine function -> function(function);
       case Definition.Trigger trigger ->
           stored.table(trigger.table()).map(table -> trigger(trigger, table)).orElse(trigger);
