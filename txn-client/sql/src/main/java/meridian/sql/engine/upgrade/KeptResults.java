@@ -411,13 +411,14 @@ final class KeptResults extends FormerText {
     List<Expr> arguments = call.arguments();
     String name = call.name();
     // Release 0.3.0 put this call around each substring.
-    if (name.equals("substring") && arguments.size() == 2 && print(arguments.getLast()).equals("1")) {
+    if (name.equals("substring")
+        && arguments.size() == 2
+        && print(arguments.getLast()).equals("1")) {
       return text(arguments.getFirst());
     }
     if (arguments.isEmpty() || call.layout().isPresent()) {
       return checked(
-          call,
-          name.equals("trim") && arguments.size() == 1 && isText(arguments.getFirst()));
+          call, name.equals("trim") && arguments.size() == 1 && isText(arguments.getFirst()));
     }
     Expr first = arguments.getFirst();
     return switch (name) {
