@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -14,6 +15,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -152,12 +154,15 @@ final class Application020 {
           s.executeUpdate("insert into city(name) values ('Ghent') on conflict (name) do nothing")
               == 0,
           "on conflict");
-      refused(() -> s.executeUpdate("insert into city(name) values ('Ghent')"), "a duplicate");
-      refused(
-          () -> s.executeUpdate("insert into visit(city, n) values (99999, 1)"),
-          "a missing parent");
-      refused(
-          () -> s.executeUpdate("insert into visit(city, n, price) values (1, -1, -1)"), "a check");
+      Savepoint intact = sql.setSavepoint();
+      for (String invalid :
+          List.of(
+              "insert into city(name) values ('Ghent')",
+              "insert into visit(city, n) values (99999, 1)",
+              "insert into visit(city, n, price) values (1, -1, -1)")) {
+        refused(() -> s.executeUpdate(invalid), invalid);
+        sql.rollback(intact);
+      }
       s.executeUpdate("delete from city where name = 'Ghent'");
       check(one(sql, "select count(*) from visit").equals("600"), "a cascade");
       sql.rollback();
