@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.sql.engine.Client;
 import meridian.sql.engine.table.Cost;
+import meridian.sql.stats.Statistics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -29,6 +30,7 @@ class PlannerTest {
 
   @BeforeAll
   void fill() {
+    Statistics.analyzeWith(local.database(), _ -> {}); // Only ANALYZE gathers statistics.
     c.each(
         "create table buyer(id int primary key, parent int, name text)",
         "create table sale(id int primary key, buyer int, state int, total int)",
@@ -80,7 +82,7 @@ class PlannerTest {
     check("4", 3, "select sum(total) from sale where id = 5 or buyer = 8");
   }
 
-  /// It runs first, so that the other tests do not race with the analysis in the background.
+  /// It runs first, because the other tests need its ANALYZE.
   @Test
   @Order(1)
   void indexedQueriesReadNoWholeTableWithOrWithoutAnalyze() {

@@ -39,6 +39,22 @@ class RefusalTest {
     local.close();
   }
 
+  @Test
+  void formsThatPostgresRejectsAreNotRun() {
+    assertEquals(
+        "0A000",
+        state(
+            c,
+            """
+        with recursive x(n) as (select 1 union all select n + 1 from y),
+          y(n) as (select 1 union all select n + 1 from x) select * from x"""));
+    assertEquals(
+        "42601",
+        state(
+            c, "select * from acc order by n fetch first 1 row with ties for update skip locked"));
+    assertEquals("42883", state(c, "select least(name::json, '1') from acc where id = 2"));
+  }
+
   /// Neither H2's statements of this kind nor PostgreSQL's exist.
   @Test
   void noStatementReadsAFileRunsJavaOrOpensAConnection(@TempDir Path folder) throws Exception {

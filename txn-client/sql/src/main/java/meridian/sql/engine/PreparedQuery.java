@@ -76,7 +76,7 @@ public final class PreparedQuery {
     var planned = new Dependencies(plan);
     List<Relation.Scan> scans = planned.scans;
     this.largestTable =
-        planned.tables.stream().mapToLong(KeyValueTable::countedRows).max().orElse(0);
+        planned.tables.stream().mapToLong(KeyValueTable::sampledRows).max().orElse(0);
     this.expectedKeys =
         planned.endsEarly ? 0 : planned.roots.stream().mapToDouble(Estimates::work).sum();
     this.callsVolatileRoutine =

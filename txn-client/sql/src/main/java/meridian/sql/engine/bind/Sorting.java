@@ -122,6 +122,10 @@ record Sorting(Binder binder, Scope scope, List<Output> outputs) {
     if (hasTies && clauses.order().isEmpty()) {
       throw SqlState.SYNTAX_ERROR.error("WITH TIES cannot be specified without ORDER BY clause");
     }
+    if (hasTies && clauses.lock().sql().endsWith("SKIP LOCKED")) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "SKIP LOCKED and WITH TIES options cannot be used together");
+    }
     Scalar offset = count(clauses.offset(), "OFFSET");
     Scalar count = count(clauses.limit().map(Query.Limit::count), "LIMIT");
     if (hasTies && count.equals(new Constant(INT8, null))) {

@@ -5,7 +5,9 @@ import static meridian.sql.engine.types.PseudoType.VOID;
 import static meridian.sql.engine.types.TextType.TEXT;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import meridian.sql.engine.tree.Change;
@@ -27,6 +29,10 @@ final class WithQuery {
   private final Binder binder;
   private final Query.Named written;
   private final Scope scope;
+
+  /// The queries of the same clause that are being bound, with the innermost first.
+  private final Deque<WithQuery> open;
+
   private State state = new State.Unbound();
 
   /// How often the text of the recursive term names the query.
@@ -47,10 +53,11 @@ final class WithQuery {
     record Silent() implements State {}
   }
 
-  private WithQuery(Binder binder, Query.Named written, Scope scope) {
+  private WithQuery(Binder binder, Query.Named written, Scope scope, Deque<WithQuery> open) {
     this.binder = binder;
     this.written = written;
     this.scope = scope;
+    this.open = open;
   }
 
   /// Binds the queries of a WITH clause, and returns the scope that has their names.
@@ -59,10 +66,11 @@ final class WithQuery {
       throw SqlState.DUPLICATE_ALIAS.error("a WITH query name is specified more than once");
     }
     var visible = new LinkedHashMap<String, WithQuery>();
+    var open = new ArrayDeque<WithQuery>();
     Scope scope = outer.inner(visible);
     binder.enter(all.size());
     for (Query.Named written : all) {
-      var query = new WithQuery(binder, written, scope);
+      var query = new WithQuery(binder, written, scope, open);
       if (!written.mayRecurse()) {
         query.bind();
       }
@@ -75,6 +83,9 @@ final class WithQuery {
 
   /// Returns the rows for one mention of the name.
   Result use() {
+    if (open.contains(this) && !equals(open.peek())) {
+      throw SqlError.unsupported("mutual recursion between WITH items", "merge them into one");
+    }
     bind();
     return switch (state) {
       case State.Bound(var fields, var query) ->
@@ -91,22 +102,25 @@ final class WithQuery {
   }
 
   private void bind() {
-    if (!(state instanceof State.Unbound)) {
-      return;
+    if (state instanceof State.Unbound) {
+      state = new State.Starting();
+      open.push(this);
+      state =
+          written.body() instanceof Statement.Read(Query query)
+              ? read(query)
+              : change((Statement.Change) written.body());
+      open.pop();
     }
-    state = new State.Starting();
-    if (!(written.body() instanceof Statement.Read(Query query))) {
-      state = change((Statement.Change) written.body());
-      return;
-    }
+  }
+
+  private State read(Query query) {
     Result result =
         (written.mayRecurse()
                 ? recursive(query, scope)
                 : new QueryBinder(binder).bind(query, scope))
             .resolved(binder);
-    state =
-        new State.Bound(
-            fields(result), new NamedQuery(result.project(binder), written.isMaterialized()));
+    return new State.Bound(
+        fields(result), new NamedQuery(result.project(binder), written.isMaterialized()));
   }
 
   private State change(Statement.Change body) {

@@ -19,6 +19,7 @@ import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.Members;
 import meridian.sql.engine.types.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,9 @@ public final class ScalarCompiler {
     }
     if (isSubscript(call)) {
       return subscript(call, arguments);
+    }
+    if (call.is(Forms.GREATEST) || call.is(Forms.LEAST)) {
+      Members.checkComparable(call.type()); // PostgreSQL fails even if no row reaches the call.
     }
     return switch (call.function().body()) {
       case Body.Same _ -> arguments[0];

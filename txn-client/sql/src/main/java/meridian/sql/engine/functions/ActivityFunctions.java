@@ -22,6 +22,7 @@ final class ActivityFunctions {
         .volatility(VOLATILE);
     rows.function("pg_terminate_backend", INT4, INT8)
         .computes(BOOL, ActivityFunctions::terminate)
+        .named("pid", "timeout")
         .defaults("0")
         .volatility(VOLATILE);
   }

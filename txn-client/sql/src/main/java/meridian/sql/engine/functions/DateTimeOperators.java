@@ -58,11 +58,11 @@ final class DateTimeOperators {
     rows.operator("-", TIMESTAMPTZ, TIMESTAMPTZ).returns(INTERVAL, Timestamp::minus);
   }
 
-  /// Declares `+` for both orders of its operands.
+  /// Declares `+` for both orders of its operands. As in PostgreSQL, both evaluate `left` first.
   private static <A, B, R> void sum(
       Rows rows, Type<A> left, Type<B> right, Type<R> result, Body.Binary<A, B, R> body) {
     rows.operator("+", left, right).returns(result, body);
-    rows.operator("+", right, left).returns(result, (b, a) -> body.apply(a, b));
+    rows.operator("+", right, left).means(result, "b + a");
   }
 
   private static void declareCasts(Rows rows) {

@@ -40,6 +40,9 @@ record Selectivity(Scan scan, double rows, boolean usesSample) {
   private static final double PARTIAL = 0.1;
   static final double OTHER = 0.5;
 
+  /// Replaces [#ONE_BOUND] in a table of unknown size; see [#isUnmeasured].
+  private static final double ONE_BOUND_UNMEASURED = 0.03;
+
   /// The longest list whose values are looked up in the statistics.
   private static final int LOOKED_UP_MAX = 20;
 
@@ -145,7 +148,9 @@ record Selectivity(Scan scan, double rows, boolean usesSample) {
   }
 
   private double of(int position, Access.Key key) {
-    double average = 1 / distinct(position).orElse(1 / EQUAL);
+    boolean isJoinKey = !Scalars.columns(key.value()).isEmpty();
+    double guess = isJoinKey && isUnmeasured() ? rows / Estimates.UNKNOWN_SET : 1 / EQUAL;
+    double average = 1 / distinct(position).orElse(guess);
     Optional<Table.Distribution> known = distribution(position);
     if (known.isEmpty() || !(key.value() instanceof Scalar.Constant(_, _, var value))) {
       return Math.min(1, average * (key.isList() ? Estimates.length(key.value()) : 1));
@@ -170,7 +175,8 @@ record Selectivity(Scan scan, double rows, boolean usesSample) {
   }
 
   private double between(int position, Access.Search search) {
-    double guess = search.low().isPresent() && search.high().isPresent() ? TWO_BOUNDS : ONE_BOUND;
+    double oneBound = isUnmeasured() ? ONE_BOUND_UNMEASURED : ONE_BOUND;
+    double guess = search.low().isPresent() && search.high().isPresent() ? TWO_BOUNDS : oneBound;
     Optional<Table.Distribution> known = distribution(position);
     if (known.isEmpty()) {
       return guess;
@@ -198,6 +204,15 @@ record Selectivity(Scan scan, double rows, boolean usesSample) {
     return isUnique
         ? OptionalDouble.of(rows)
         : distribution(position).stream().mapToDouble(Table.Distribution::distinct).findAny();
+  }
+
+  /// A large table that was never read to its end can have any size. Guesses then favor indexes,
+  /// because needless lookups cost only a few times as much as the rows that they find.
+  private boolean isUnmeasured() {
+    return rows > SMALL_TABLE
+        && distribution(0)
+            .filter(known -> known.shareBetween(Optional.empty(), Optional.empty()).isPresent())
+            .isEmpty();
   }
 
   private Optional<Table.Distribution> distribution(int position) {

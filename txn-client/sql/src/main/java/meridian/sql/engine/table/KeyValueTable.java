@@ -327,9 +327,9 @@ public final class KeyValueTable implements ChangeableTable {
     return values;
   }
 
-  /// Returns its size at the last complete count, or 0 if there was none.
-  public long countedRows() {
+  /// Returns its size according to a sample, or 0 if none of its rows was seen.
+  public long sampledRows() {
     TableStatistics known = statistics;
-    return known.isComplete() ? known.rows() : 0;
+    return known.columns().isEmpty() ? 0 : known.rows();
   }
 }
