@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,15 +10,14 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.schema.DefaultNames;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.types.SqlState;
-import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
 /// Checks the names of new objects, and chooses those that a statement omits as PostgreSQL does.
 record Naming(Draft draft) {
-  private static final int BYTES_MAX = 63;
   private static final Set<String> SYSTEM_COLUMNS =
       Token.words("tableoid xmin cmin xmax cmax ctid");
 
@@ -140,9 +138,9 @@ record Naming(Draft draft) {
   private static String choose(
       String owner, List<String> columns, String label, Predicate<String> isTaken) {
     String middle = String.join("_", numbered(columns));
-    String name = joined(owner, middle, label);
+    String name = DefaultNames.joined(owner, middle, label);
     for (int suffix = 1; isTaken.test(name); suffix++) {
-      name = joined(owner, middle, label + suffix);
+      name = DefaultNames.joined(owner, middle, label + suffix);
     }
     return name;
   }
@@ -157,35 +155,5 @@ record Naming(Draft draft) {
       }
     }
     return distinct;
-  }
-
-  /// Shortens the longer of the first two parts until the whole fits.
-  private static String joined(String owner, String middle, String label) {
-    int room = BYTES_MAX - label.length() - (middle.isEmpty() ? 1 : 2);
-    int ownerBytes = bytes(owner);
-    int middleBytes = bytes(middle);
-    while (ownerBytes + middleBytes > room) {
-      if (ownerBytes > middleBytes) {
-        ownerBytes--;
-      } else {
-        middleBytes--;
-      }
-    }
-    return clipped(owner, ownerBytes)
-        + (middle.isEmpty() ? "" : "_" + clipped(middle, middleBytes))
-        + "_"
-        + label;
-  }
-
-  private static String clipped(String name, int bytesMax) {
-    String clipped = Identifiers.truncated(name);
-    while (bytes(clipped) > bytesMax) {
-      clipped = clipped.substring(0, clipped.offsetByCodePoints(clipped.length(), -1));
-    }
-    return clipped;
-  }
-
-  private static int bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8).length;
   }
 }

@@ -1,16 +1,19 @@
 package meridian.sql.engine.upgrade;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
@@ -51,7 +54,9 @@ final class Downgrade {
     Catalog former =
         FormatGate.withFormerCopies(
             stored,
-            new Catalog(changed.version(), changed.numberLast(), definitions, changed.extent()));
+            DistinctNames.relinked(
+                new Catalog(
+                    changed.version(), changed.numberLast(), definitions, changed.extent())));
     Catalog reread = new Upgrade(former).catalog();
     for (Definition wanted : changed.definitions().values()) {
       Definition written = former.get(wanted.number());
@@ -131,7 +136,7 @@ final class Downgrade {
                     .findAny()
                     .map(was -> column(column, was))
                     .orElse(column))
-        .mapConstraints(one -> one instanceof ConstraintDefinition.Check ? check(one, old) : one)
+        .mapConstraints(one -> constraint(one, table, old))
         .mapIndexes(index -> old.index(index.number()).map(was -> index(index, was)).orElse(index));
   }
 
@@ -150,11 +155,22 @@ final class Downgrade {
         .updatedTo(column.onUpdate().flatMap(_ -> old.onUpdate()));
   }
 
-  private static ConstraintDefinition check(ConstraintDefinition check, TableDefinition old) {
-    return old.constraints().stream()
-        .filter(was -> was.name().equalsIgnoreCase(check.name()))
+  /// The name of an [unnamed constraint][UnnamedConstraints] is derived from those of its table and
+  /// columns, so it has to be stored when one of them changes.
+  private ConstraintDefinition constraint(
+      ConstraintDefinition constraint, TableDefinition table, TableDefinition old) {
+    List<ConstraintDefinition> known = translated.table(old.number()).orElseThrow().constraints();
+    boolean isRenamed =
+        !table.name().equalsIgnoreCase(old.name()) || !renamesNoColumn(table.number());
+    return IntStream.range(0, known.size())
+        .filter(i -> known.get(i).name().equals(constraint.name()))
+        .mapToObj(old.constraints()::get)
         .findAny()
-        .orElse(check);
+        .map(
+            was ->
+                (constraint instanceof ConstraintDefinition.Check ? was : constraint)
+                    .named(isRenamed ? spelled(constraint.name(), was.name()) : was.name()))
+        .orElse(constraint);
   }
 
   private static IndexDefinition index(IndexDefinition index, IndexDefinition old) {
@@ -227,7 +243,8 @@ final class Downgrade {
 
   private boolean areSame(Definition wanted, Definition reread) {
     if (wanted instanceof TableDefinition table && reread instanceof TableDefinition other) {
-      return table.equals(other) || defaults.rewritten(table).equals(defaults.rewritten(other));
+      TableDefinition named = withDerivedNames(table, other);
+      return named.equals(other) || defaults.rewritten(named).equals(defaults.rewritten(other));
     }
     if (!(wanted instanceof ViewDefinition view && reread instanceof ViewDefinition other)) {
       return wanted.equals(reread);
@@ -240,6 +257,19 @@ final class Downgrade {
         && view.reading("", List.of()).equals(other.reading("", List.of()))
         && StoredQuery.parse(view.query()).sql().equals(StoredQuery.parse(other.query()).sql())
         && view.tables().stream().allMatch(this::renamesNoColumn);
+  }
+
+  /// An unnamed constraint gets PostgreSQL's name once no other constraint would have the same.
+  private static TableDefinition withDerivedNames(TableDefinition table, TableDefinition reread) {
+    return table.mapConstraints(
+        one ->
+            UnnamedConstraints.isGenerated(one.name().toUpperCase(Locale.ROOT))
+                ? reread
+                    .constraints()
+                    .get(table.constraints().indexOf(one))
+                    .name()
+                    .transform(one::named)
+                : one);
   }
 
   /// Whether a text that could not be translated still finds everything that it may name.

@@ -16,6 +16,7 @@ import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.schema.DefaultNames;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.types.Ascii;
@@ -69,7 +70,7 @@ final class FormerNames {
       case TableDefinition table -> table(table);
       case ViewDefinition view -> view(view);
       case Definition.Sequence one -> one.identified(one.number(), qualified(one.name()));
-      case Definition.UserType type -> type.identified(type.number(), qualified(type.name()));
+      case Definition.UserType type -> type.identified(type.number(), name(type));
       case Definition.Schema(long number, String name) ->
           new Definition.Schema(number, foldedIf(foldsOthers, name));
       case Definition.Extension(long number, String name, String schema) ->
@@ -101,7 +102,7 @@ final class FormerNames {
   }
 
   private boolean isOfJdbc(TableDefinition table) {
-    return stored.former().contains(table.number())
+    return isFormer(table)
         && table.columns().stream()
             .map(ColumnDefinition::declared)
             .filter(FormerNames::tellsOrigin)
@@ -123,6 +124,30 @@ final class FormerNames {
     return qualified(table.name(), name -> foldedIf(isOfJdbc(table), name));
   }
 
+  /// Release 0.5.0 does not see the types of a converted database, and so can create another with
+  /// the same name. That one gets its number as a suffix, since columns find their types by name.
+  private String name(Definition.UserType type) {
+    boolean isDuplicate =
+        stored.userType(type.name()).filter(first -> !isFormer(first)).isPresent();
+    return qualified(
+        type.name(),
+        name ->
+            foldedIf(
+                foldsOthers,
+                isDuplicate ? DefaultNames.joined(name, "", Long.toString(type.number())) : name));
+  }
+
+  /// Returns the type that a name meant to an earlier release.
+  private Optional<Definition.UserType> formerType(String name) {
+    return stored.all(Definition.UserType.class).stream()
+        .filter(type -> isFormer(type) && type.name().equalsIgnoreCase(name))
+        .findFirst();
+  }
+
+  private boolean isFormer(Definition definition) {
+    return stored.former().contains(definition.number());
+  }
+
   private TableDefinition table(TableDefinition table) {
     boolean folds = isOfJdbc(table);
     UnaryOperator<String> ofPart =
@@ -133,7 +158,6 @@ final class FormerNames {
     TableDefinition result =
         table
             .named(name(table))
-            .mapConstraints(one -> one.named(ofPart.apply(one.name())))
             .mapIndexes(
                 index ->
                     index.named(
@@ -141,15 +165,17 @@ final class FormerNames {
     for (ColumnDefinition column : table.columns()) {
       result = column(result, result.columnAt(column.place()), folds);
     }
-    return result;
+    String owner = foldedIf(folds, names.of(table).name());
+    return new UnnamedConstraints(result, owner)
+        .named()
+        .mapConstraints(one -> one.named(ofPart.apply(one.name())));
   }
 
   private TableDefinition column(TableDefinition table, ColumnDefinition column, boolean isOfJdbc) {
     ColumnDeclaration declared = column.declared();
     String name =
         foldedIf(tellsOrigin(declared) ? declared.type().isEmpty() : isOfJdbc, column.name());
-    Optional<String> type =
-        declared.userType().flatMap(stored::userType).map(found -> qualified(found.name()));
+    Optional<String> type = declared.userType().flatMap(this::formerType).map(this::name);
     if (name.equals(column.name()) && type.equals(declared.userType())) {
       return table;
     }

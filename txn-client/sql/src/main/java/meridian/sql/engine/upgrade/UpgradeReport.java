@@ -74,8 +74,7 @@ public final class UpgradeReport {
   }
 
   private void renamed(String kind, String name, String old, String owner) {
-    // H2 chose such a name for a constraint that was declared without one.
-    if (!name.equals(old) && !old.matches("CONSTRAINT_\\p{XDigit}+")) {
+    if (!name.equals(old) && !UnnamedConstraints.isGenerated(old)) {
       findings.add(
           new Finding(
               kind + " " + name + owner,

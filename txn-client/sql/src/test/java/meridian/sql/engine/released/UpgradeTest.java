@@ -13,10 +13,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.client.Transaction;
 import meridian.model.Value;
 import meridian.sql.Local;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
@@ -102,6 +105,81 @@ class UpgradeTest {
       assertEquals("ok", state("alter table X_Sale drop constraint X_SaleBuyer", prefix));
       assertEquals("ok", state("drop trigger X_TidyName on X_Customer", prefix));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void unnamedConstraintsHavePostgresNames(boolean converts) {
+    convertIf(converts);
+    String names = "select conname from pg_constraint where conrelid = '%s'::regclass order by 1";
+    for (String prefix : Recorder.PREFIXES) {
+      assertEquals(
+          "X_fine_pkey;X_fine_zoned_key".replace("X_", prefix),
+          rows(names.formatted("X_fine"), prefix));
+      assertEquals(
+          "ok",
+          state(
+              "insert into X_sale values (1, 1) on conflict on constraint X_sale_pkey do nothing",
+              prefix));
+      assertEquals("ok", state("alter table X_fine drop constraint X_fine_zoned_key", prefix));
+      assertEquals("ok", state("create table X_child(t int references X_touched)", prefix));
+      assertEquals("ok", state("alter table X_touched rename to X_moved", prefix));
+      assertEquals(prefix + "touched_pkey", rows(names.formatted("X_moved"), prefix));
+      assertEquals("23503", state("insert into X_child values (9)", prefix));
+    }
+  }
+
+  /// Release 0.5.0 finds the key that a foreign key references by its stored name.
+  @Test
+  void untilTheUpgradeIsFinishedForeignKeysNameStoredConstraints() {
+    client.each(
+        "create table child(t int references p_t, u int references j_touched)",
+        "alter table p_customer add note text",
+        "alter table j_touched rename to moved");
+    Catalog catalog = store.catalog();
+    assertTrue(
+        catalog
+            .table("p_customer")
+            .orElseThrow()
+            .primaryKey()
+            .orElseThrow()
+            .name()
+            .startsWith("CONSTRAINT_"));
+    for (TableDefinition table : catalog.all(TableDefinition.class)) {
+      for (ForeignKey key : table.constraints(ForeignKey.class)) {
+        assertTrue(
+            catalog.table(key.parent()).orElseThrow().constraint(key.key()).isPresent(),
+            key.name());
+      }
+    }
+  }
+
+  /// A converted database looks empty to release 0.5.0, whose application may then create its
+  /// types.
+  @Test
+  void aTypeOfAnEarlierDriverDoesNotHideAConvertedOne() {
+    convertIf(true);
+    Catalog before = store.catalog();
+    long number = before.numberLast() + 1;
+    Catalog after =
+        new Catalog(before.version() + 1, number, before.definitions())
+            .with(new Definition.EnumType(number, "p_mood", List.of("other")))
+            .withFormer(Set.of(number));
+    store
+        .kv()
+        .withReservedKeys()
+        .transact(
+            (Transaction tx) -> {
+              after.write(tx, before);
+            });
+    try (var other = new Client(store.kv())) {
+      assertEquals(
+          "type p_mood_" + number + "|renamed from p_mood",
+          other.rows("check upgrade").replaceAll("(?s).*(type p_mood[^|]*\\|[^|]*).*", "$1"));
+      assertEquals("sad;ok;happy", other.rows("select m from p_t order by m"));
+      other.each("drop type p_mood_" + number, "insert into p_t(id, m) values (9, 'ok')");
+    }
+    assertEquals(List.of(), store.problems("p_t"));
   }
 
   @Test
