@@ -46,7 +46,7 @@ final class StatementHandler implements Proxies.Handler {
     if (name.startsWith("execute")) {
       boolean isForwardOnly = statement.getResultSetType() == ResultSet.TYPE_FORWARD_ONLY;
       execution = new Execution(isForwardOnly, Duration.ofSeconds(timeoutSeconds), hasFetchSize);
-      return wrapped(execution.call(() -> Proxies.delegate(method, statement, given)));
+      return wrapped(execution.call(() -> KeyRequests.delegate(method, statement, given)));
     }
     return switch (name) {
       case "registerOutParameter" ->

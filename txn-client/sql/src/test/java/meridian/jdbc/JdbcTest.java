@@ -58,6 +58,26 @@ class JdbcTest {
   }
 
   @Test
+  void generatedKeysAreTheKeyAndTheColumnsWhoseDefaultsVary() throws SQLException {
+    Local.each(
+        c,
+        "create table late(n int default 7, id serial, code text primary key)",
+        "create table bare(n int)");
+    try (PreparedStatement insert =
+            c.prepareStatement("insert into late(code) values (?);", Statement.RETURN_GENERATED_KEYS);
+        Statement plain = c.createStatement()) {
+      insert.setString(1, "a");
+      insert.executeUpdate();
+      assertEquals(List.of("1 a"), Local.rows(insert.getGeneratedKeys()));
+      plain.executeUpdate("update late set n = 8", Statement.RETURN_GENERATED_KEYS);
+      assertEquals(List.of("1 a"), Local.rows(plain.getGeneratedKeys()));
+      plain.execute("delete from late returning n", Statement.RETURN_GENERATED_KEYS);
+      assertEquals(List.of("8"), Local.rows(plain.getGeneratedKeys()));
+      assertEquals(1, plain.executeUpdate("insert into bare values (3)", Statement.RETURN_GENERATED_KEYS));
+    }
+  }
+
+  @Test
   void preparesRunsInBatchesAndTellsTheKeysItMade() throws SQLException {
     try (PreparedStatement insert =
         c.prepareStatement("insert into city(name) values (?)", new String[] {"id"})) {

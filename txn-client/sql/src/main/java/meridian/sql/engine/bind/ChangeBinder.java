@@ -44,7 +44,7 @@ final class ChangeBinder {
     this.binder = binder;
     this.scope = scope;
     this.target = Target.of(binder, table);
-    this.returningItems = returning;
+    this.returningItems = GeneratedKeys.expand(returning, target.table());
   }
 
   static Change bind(Binder binder, Statement.Change written, Scope outer) {

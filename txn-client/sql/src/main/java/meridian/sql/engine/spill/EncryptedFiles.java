@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
 import javax.crypto.KeyGenerator;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.IvParameterSpec;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
 /// Temporary files in a directory, which any number of statements can share.
 ///
-/// Each file is encrypted with AES-GCM, under its own key that exists only in memory. The operating
+/// Each file is encrypted with ChaCha20-Poly1305, under its own key that exists only in memory. The operating
 /// system deletes it when it is closed or the process ends, even by a crash.
 public final class EncryptedFiles implements TemporaryFiles {
   private static final int KEY_BITS = 256;
@@ -55,7 +55,8 @@ public final class EncryptedFiles implements TemporaryFiles {
   }
 
   private final class Encrypted implements File {
-    private final Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    /// The JDK's AES-GCM is very slow without the optimizing compiler, which short commands lack.
+    private final Cipher cipher = Cipher.getInstance("ChaCha20-Poly1305");
     private final SecretKey key;
     private final FileChannel channel;
 
@@ -65,7 +66,7 @@ public final class EncryptedFiles implements TemporaryFiles {
     private int count;
 
     Encrypted() throws IOException, GeneralSecurityException {
-      KeyGenerator keys = KeyGenerator.getInstance("AES");
+      KeyGenerator keys = KeyGenerator.getInstance("ChaCha20");
       keys.init(KEY_BITS);
       this.key = keys.generateKey();
       this.channel =
@@ -117,7 +118,7 @@ public final class EncryptedFiles implements TemporaryFiles {
 
     private byte[] transform(int mode, int index, byte[] block) throws GeneralSecurityException {
       byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(index).array();
-      cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
+      cipher.init(mode, key, new IvParameterSpec(nonce));
       return cipher.doFinal(block);
     }
 
