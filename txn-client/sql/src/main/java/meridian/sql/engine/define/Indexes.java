@@ -150,7 +150,7 @@ record Indexes(Draft draft) {
       throw SqlError.unsupported("this kind of " + method + " index", "use btree");
     }
     if (RECORDED.contains(method)) {
-      draft.notice(
+      draft.warn(
           "a "
               + method
               + " index is recorded in the catalog, but has no entries: queries give the same results, and are no faster");

@@ -257,10 +257,17 @@ final class Block {
       environment.catalogs.refresh();
       state.catalog = environment.catalogs.confirmed();
     } else if (held.isEmpty()) {
-      open.preferPresent(SqlKeyLayout.version(known.database()));
+      preferCurrentDefinitions();
       state.catalog = environment.catalogs.current(open, known);
     }
     return state.catalog.version() != known.version();
+  }
+
+  /// Moves the snapshot to the present with the next read, unless the transaction's reads prevent it.
+  void preferCurrentDefinitions() {
+    if (open != null && held.isEmpty()) {
+      open.preferPresent(SqlKeyLayout.version(state.catalog.database()));
+    }
   }
 
   /// Like [#refreshCatalog], but always within the transaction.

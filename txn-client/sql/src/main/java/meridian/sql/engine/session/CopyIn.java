@@ -69,6 +69,7 @@ public final class CopyIn {
           "cannot execute COPY FROM in a read-only transaction");
     }
     // The data cannot be read again, so the number of its columns must be current.
+    transactions.block().ifPresent(Block::preferCurrentDefinitions);
     this.columns = transactions.currentPlan(this::plan, portal).inputColumns().size();
     this.reader = new CopyReader(request.options().format(), columns, this::nextChunk);
     Memory memory = environment.options.memory().get();
