@@ -42,7 +42,8 @@ final class ConnectionHandler implements Proxies.Handler {
 
   private Statement statement(Method method, Object[] given, Optional<NumberedParameters> numbered)
       throws SQLException {
-    var statement = (Statement) Objects.requireNonNull(KeyRequests.delegate(method, connection, given));
+    var statement =
+        (Statement) Objects.requireNonNull(KeyRequests.delegate(method, connection, given));
     // pgjdbc would need to know the table of each column, which the backend does not tell.
     if (statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE) {
       statement.close();

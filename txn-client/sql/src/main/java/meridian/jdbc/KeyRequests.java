@@ -15,14 +15,17 @@ final class KeyRequests {
   private KeyRequests() {}
 
   /// Calls a method that prepares or executes a statement.
-  static @Nullable Object delegate(Method method, Object target, Object[] given) throws SQLException {
+  static @Nullable Object delegate(Method method, Object target, Object[] given)
+      throws SQLException {
     if (!List.of(method.getParameterTypes()).equals(WITH_FLAG)
         || (int) given[1] != Statement.RETURN_GENERATED_KEYS) {
       return Proxies.delegate(method, target, given);
     }
     try {
-      Method byNames = method.getDeclaringClass().getMethod(method.getName(), String.class, String[].class);
-      return Proxies.delegate(byNames, target, new Object[] {given[0], new String[] {GeneratedKeys.NAME}});
+      Method byNames =
+          method.getDeclaringClass().getMethod(method.getName(), String.class, String[].class);
+      return Proxies.delegate(
+          byNames, target, new Object[] {given[0], new String[] {GeneratedKeys.NAME}});
     } catch (NoSuchMethodException notInJdbc) {
       throw new IllegalStateException(notInJdbc);
     }

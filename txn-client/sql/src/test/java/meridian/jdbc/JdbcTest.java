@@ -64,7 +64,8 @@ class JdbcTest {
         "create table late(n int default 7, id serial, code text primary key)",
         "create table bare(n int)");
     try (PreparedStatement insert =
-            c.prepareStatement("insert into late(code) values (?);", Statement.RETURN_GENERATED_KEYS);
+            c.prepareStatement(
+                "insert into late(code) values (?);", Statement.RETURN_GENERATED_KEYS);
         Statement plain = c.createStatement()) {
       insert.setString(1, "a");
       insert.executeUpdate();
@@ -73,7 +74,8 @@ class JdbcTest {
       assertEquals(List.of("1 a"), Local.rows(plain.getGeneratedKeys()));
       plain.execute("delete from late returning n", Statement.RETURN_GENERATED_KEYS);
       assertEquals(List.of("8"), Local.rows(plain.getGeneratedKeys()));
-      assertEquals(1, plain.executeUpdate("insert into bare values (3)", Statement.RETURN_GENERATED_KEYS));
+      assertEquals(
+          1, plain.executeUpdate("insert into bare values (3)", Statement.RETURN_GENERATED_KEYS));
     }
   }
 

@@ -29,7 +29,10 @@ public final class GeneratedKeys {
     List<Integer> all = IntStream.range(0, table.columns().size()).boxed().toList();
     List<Integer> keys =
         all.stream()
-            .filter(i -> table.primaryKey().contains(i) || (defaults.containsKey(i) && varies(defaults.get(i))))
+            .filter(
+                i ->
+                    table.primaryKey().contains(i)
+                        || (defaults.containsKey(i) && varies(defaults.get(i))))
             .toList();
     return (keys.isEmpty() ? all : keys)
         .stream()
@@ -40,6 +43,8 @@ public final class GeneratedKeys {
 
   private static boolean varies(Scalar value) {
     return value.contains(
-        part -> part instanceof Scalar.Call call && call.function().volatility() != Overload.Volatility.IMMUTABLE);
+        part ->
+            part instanceof Scalar.Call call
+                && call.function().volatility() != Overload.Volatility.IMMUTABLE);
   }
 }

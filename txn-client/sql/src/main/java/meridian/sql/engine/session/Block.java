@@ -263,7 +263,8 @@ final class Block {
     return state.catalog.version() != known.version();
   }
 
-  /// Moves the snapshot to the present with the next read, unless the transaction's reads prevent it.
+  /// Moves the snapshot to the present with the next read, unless the transaction's reads prevent
+  /// it.
   void preferCurrentDefinitions() {
     if (open != null && held.isEmpty()) {
       open.preferPresent(SqlKeyLayout.version(state.catalog.database()));

@@ -18,8 +18,8 @@ import meridian.sql.syntax.SqlError;
 
 /// Temporary files in a directory, which any number of statements can share.
 ///
-/// Each file is encrypted with ChaCha20-Poly1305, under its own key that exists only in memory. The operating
-/// system deletes it when it is closed or the process ends, even by a crash.
+/// Each file is encrypted with ChaCha20-Poly1305, under its own key that exists only in memory. The
+/// operating system deletes it when it is closed or the process ends, even by a crash.
 public final class EncryptedFiles implements TemporaryFiles {
   private static final int KEY_BITS = 256;
   private static final int TAG_BITS = 128;
@@ -57,6 +57,7 @@ public final class EncryptedFiles implements TemporaryFiles {
   private final class Encrypted implements File {
     /// The JDK's AES-GCM is very slow without the optimizing compiler, which short commands lack.
     private final Cipher cipher = Cipher.getInstance("ChaCha20-Poly1305");
+
     private final SecretKey key;
     private final FileChannel channel;
 
