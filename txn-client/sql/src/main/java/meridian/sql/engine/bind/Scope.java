@@ -86,12 +86,14 @@ record Scope(
         .or(() -> outer.flatMap(scope -> scope.withQuery(name)));
   }
 
-  /// Returns the query to which an aggregate belongs: the innermost one whose columns it reads.
+  /// Returns the query to which an aggregate belongs: the innermost one whose columns or aggregates
+  /// it reads.
   Scope ownerOf(BitSet columns) {
     return Stream.iterate(
             Optional.of(this), Optional::isPresent, scope -> scope.flatMap(Scope::outer))
         .map(Optional::orElseThrow)
-        .filter(scope -> scope.level.inputs.intersects(columns))
+        .filter(
+            scope -> scope.level.inputs.intersects(columns) || scope.level.hasAggregateIn(columns))
         .findFirst()
         .orElse(this);
   }

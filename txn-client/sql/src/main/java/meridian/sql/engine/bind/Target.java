@@ -62,9 +62,9 @@ record Target(
     return written.alias().name().map(List::of).orElse(List.of(schema, written.name().getLast()));
   }
 
-  /// Refuses a view, for a statement that PostgreSQL allows only on a table.
+  /// Refuses any view, for a statement that PostgreSQL allows only on a table.
   void requireTable(SqlState state, String command) {
-    if (view.isPresent()) {
+    if (view.isPresent() || table.description().definition().isMaterializedView()) {
       throw state.error("cannot execute %s on view \"%s\"", command, rowType().name());
     }
   }

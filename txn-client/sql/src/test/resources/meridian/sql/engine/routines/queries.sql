@@ -13,6 +13,10 @@ SELECT i FROM a ORDER BY i FETCH FIRST 1 ROW WITH TIES FOR UPDATE SKIP LOCKED
 SELECT E'\U002FFFFF'
 SELECT width_bucket(n, ARRAY[1, 3, 5.5]) FROM generate_series(0, 6) n
 SELECT jsonb_delete('{"a":1}', 'a'), jsonb_delete('[1,2]', 0), jsonb_concat('[1]', '2')
+SELECT (SELECT max(min(a.i)) FROM b) FROM a
+SELECT (SELECT max(k + min(a.i)) FROM b) FROM a
+CREATE MATERIALIZED VIEW m AS SELECT 1 AS i
+MERGE INTO m USING b ON m.i = b.i WHEN MATCHED THEN DELETE
 SELECT ctid
 refused: SELECT ctid FROM a
 refused: SELECT a.xmin IS NULL FROM a
