@@ -178,7 +178,7 @@ class LogicTest {
       String answer = answer(ours, sql, types, sort);
       if (isSame(answer, expected)) {
         right++;
-      } else if (answer.equals(answer(theirs, sql, types, sort))) {
+      } else if (agrees(answer, answer(theirs, sql, types, sort))) {
         asPostgres++;
         if (Boolean.getBoolean("logic.list")) {
           System.out.println(Local.state(theirs, sql) + " " + sql);
@@ -186,6 +186,11 @@ class LogicTest {
       } else {
         wrong.add(sql + "\n" + answer + "\nnot\n" + expected);
       }
+    }
+
+    /// A refusal of a missing feature can come before the error that PostgreSQL finds.
+    private static boolean agrees(String ours, String theirs) {
+      return ours.equals(theirs) || (ours.equals("error 0A000") && theirs.startsWith("error "));
     }
 
     private static boolean isSame(String answer, String expected) {

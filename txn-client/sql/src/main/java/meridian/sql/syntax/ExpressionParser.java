@@ -109,7 +109,7 @@ final class ExpressionParser {
     if (in.is("-") || in.is("+")) {
       return new Expr.Prefix(at, in.next().key(), above(Level.SIGN));
     }
-    if (level() == Level.OTHER) {
+    if (level() == Level.OTHER && !in.is("OVERLAPS")) { // which is also the name of a function
       String operator = in.take("OPERATOR") ? qualifiedOperator() : in.next().key();
       return new Expr.Prefix(at, operator, above(Level.OTHER));
     }

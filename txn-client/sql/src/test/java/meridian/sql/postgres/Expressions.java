@@ -203,7 +203,8 @@ final class Expressions {
         "(id in ({#int}, {#num}, {#key}))",
         "({bool} and {bool})",
         "({bool} or not {bool})",
-        "({num} between {int} and {num})",
+        // On its own, it would become two conditions, whose order decides which errors occur.
+        "coalesce({num} between {int} and {num}, null)",
         "({text} like {#pattern})",
         "({text} ilike {#pattern})",
         "({text} ~ '^a|b$')",
