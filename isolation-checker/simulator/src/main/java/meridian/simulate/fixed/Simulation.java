@@ -266,7 +266,7 @@ public final class Simulation {
             .orElseGet(() -> drawWorkloads(chance));
     this.cluster =
         new FixedCluster(
-            options.seed(), plan, ClusterProfile.draw(chance.split("profile")), workloads, trace);
+            options.seed(), plan, profile(options, chance.split("profile")), workloads, trace);
     this.phases = cluster.clients().phases();
     options.leaderless().ifPresent(_ -> cluster.clients().demandCeilings());
     if (options.includes(SimWatcher.WORKLOAD)) {
@@ -802,5 +802,12 @@ public final class Simulation {
 
   private void fail(String what) {
     throw new SimulationFailed(options.seed(), what, options.command(), new AssertionError(what));
+  }
+
+  /// The schema of the SQL workload has definitions that only an upgraded cluster can store.
+  private static ClusterProfile profile(Options options, SeededRandom chance) {
+    return options.workload().equals(SqlWorkload.NAME)
+        ? ClusterProfile.CURRENT
+        : ClusterProfile.draw(chance);
   }
 }
