@@ -247,15 +247,22 @@ final class CatalogFunctions {
     return UTF8;
   }
 
-  /// Every index is listed as an ascending B-tree.
+  /// Answers as for a B-tree, which every index with entries is.
   private static @Nullable Boolean hasProperty(
       Context context, int index, int key, String property) {
-    if (SystemObjects.of(context).indexKey(index, key).orElse("").isEmpty()) {
+    Optional<Integer> options = SystemObjects.of(context).indexOptions(index, key);
+    if (options.isEmpty()) {
       return null;
     }
+    boolean isDescending = (options.get() & 1) != 0;
+    boolean hasNullsFirst = (options.get() & 2) != 0;
     return switch (Ascii.toLowerCase(property)) {
-      case "asc", "nulls_last", "orderable", "returnable", "search_array", "search_nulls" -> true;
-      case "desc", "nulls_first", "distance_orderable" -> false;
+      case "asc" -> !isDescending;
+      case "desc" -> isDescending;
+      case "nulls_first" -> hasNullsFirst;
+      case "nulls_last" -> !hasNullsFirst;
+      case "orderable", "returnable", "search_array", "search_nulls" -> true;
+      case "distance_orderable" -> false;
       default -> null;
     };
   }

@@ -3,6 +3,7 @@ package meridian.sql.engine.system;
 import static meridian.sql.engine.types.TextType.BPCHAR;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
@@ -10,6 +11,7 @@ import meridian.sql.catalog.Extent;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.SystemObjects;
@@ -116,6 +118,15 @@ final class Descriptions implements SystemObjects {
     return contents()
         .keys(index)
         .map(keys -> key > 0 && key <= keys.size() ? keys.get(key - 1) : "");
+  }
+
+  @Override
+  public Optional<Integer> indexOptions(int index, int key) {
+    return contents().with("pg_index", "indexrelid", index).stream()
+        .map(row -> ((ArrayValue) row.get("indoption")).elements())
+        .filter(options -> key > 0 && key <= options.size())
+        .map(options -> ((Number) Objects.requireNonNull(options.get(key - 1))).intValue())
+        .findFirst();
   }
 
   @Override

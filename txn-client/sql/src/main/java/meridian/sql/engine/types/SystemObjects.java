@@ -65,6 +65,9 @@ public interface SystemObjects {
   /// Returns a key of an index, counted from 1.
   Optional<String> indexKey(int index, int key);
 
+  /// Returns the flags of that key in `pg_index.indoption`.
+  Optional<Integer> indexOptions(int index, int key);
+
   /// @param table the system table that lists the object; empty for any
   /// @param column 0 for the object itself
   Optional<String> comment(Optional<String> table, int oid, int column);

@@ -61,5 +61,7 @@ SELECT setval('restored'::regclass, 7, false), nextval('restored'::regclass::oid
 SELECT last_value, is_called, pg_sequence_last_value('restored') FROM restored;
 SELECT last_value, is_called, pg_sequence_last_value('sales.ticket') FROM sales.ticket;
 SELECT last_value FROM pg_sequences WHERE sequencename = 'restored';
+CREATE INDEX falling ON dumped (n DESC, n NULLS FIRST, n);
+SELECT k, p, pg_index_column_has_property('falling', k, p) FROM generate_series(0, 4) k, unnest('{asc,desc,nulls_first,nulls_last,other}'::text[]) p ORDER BY 1, 2;
 SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'dumped'::regclass;
 ROLLBACK;
