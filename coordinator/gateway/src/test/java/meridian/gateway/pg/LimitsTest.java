@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
@@ -186,9 +188,12 @@ class LimitsTest {
       client.bind("", "", true, List.of(new byte[5]), false);
       assertEquals("1, E 22P03, Z I", client.ask("> E - 0 | S"));
       assertEquals("C SET, E 57014, Z I", client.ask("set statement_timeout = 50; " + ENDLESS));
-      // The planner evaluates the first of these, which is constant.
-      for (String text : List.of("repeat('a', 3000000)", "repeat('a', 3000000) || relname")) {
-        String query = "select 1 from pg_class where " + text + " ~ '(a{1,200}){1,20}#'";
+      // In a random text, this pattern needs more states than an automaton can cache.
+      String bits = new BigInteger(50_000, new Random(1)).toString(2);
+      String constant = "repeat('" + bits + "', 100)";
+      // The planner evaluates the first of these.
+      for (String text : List.of(constant, constant + " || relname")) {
+        String query = "select 1 from pg_class where " + text + " ~ '1[01]{250}#'";
         assertEquals("C SET, E 57014, Z I", client.ask("set statement_timeout = 300; " + query));
       }
       assertEquals("E 0A000, Z I", client.ask("copy t from 'rows.csv'"));
