@@ -61,10 +61,6 @@ public final class Backend implements AutoCloseable {
       return new Options(key, other, memory, quota, defaults, holdsPortals, observer);
     }
 
-    public Options withMemory(Supplier<Memory> other) {
-      return new Options(key, clock, other, quota, defaults, holdsPortals, observer);
-    }
-
     public Options withHeldPortals() {
       return new Options(key, clock, memory, quota, defaults, true, observer);
     }

@@ -69,12 +69,6 @@ public record FunctionSource(
         List.of(), FunctionTypes.VOID, false, body, Volatility.VOLATILE, false);
   }
 
-  /// The function that tests the WHEN condition of a trigger.
-  public static FunctionSource ofCondition(String text) {
-    return new FunctionSource(
-        List.of(), "boolean", true, "SELECT " + text, Volatility.STABLE, false);
-  }
-
   /// Returns a copy with the types of its parameters and its result changed.
   public FunctionSource mapTypes(UnaryOperator<String> change) {
     return new FunctionSource(

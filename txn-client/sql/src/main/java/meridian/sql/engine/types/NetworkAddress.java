@@ -101,10 +101,4 @@ public record NetworkAddress(BigInteger address, int width, int prefix) {
         .put(bytes())
         .array();
   }
-
-  public static NetworkAddress ofSortKey(byte[] key) {
-    return of(
-        Arrays.copyOfRange(key, key.length / 2 + 1, key.length),
-        Byte.toUnsignedInt(key[key.length / 2]));
-  }
 }

@@ -2,7 +2,6 @@ package meridian.sql.engine.upgrade.former;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import meridian.sql.syntax.Token;
 
 /// An expression as written.
@@ -102,11 +101,6 @@ public sealed interface Expr {
 
     public Call(int at, String name, List<Expr> arguments) {
       this(at, name, arguments, Optional.empty(), Clauses.NONE);
-    }
-
-    /// Returns a plain call of the same function.
-    public Call mapArguments(UnaryOperator<Expr> change) {
-      return new Call(at, name, arguments.stream().map(change).toList());
     }
   }
 
