@@ -90,9 +90,10 @@ class SupervisedGatewayIT {
       processes.awaitSaid("n1", "gateway listens on", 120);
       String add = "{\"key\": \"a\", \"delta\": 1, \"requestId\": \"1\"}";
       assertEquals("1", post("add", add).getString("value"));
+      // The sort comes first, because the gateway cancels a statement while the heap is full.
+      sortMoreThanTheHeap(ports.getLast());
       sendOversizedRequests();
       readMoreThanTheHeap();
-      sortMoreThanTheHeap(ports.getLast());
 
       awaitGateway(0).destroyForcibly();
       ProcessHandle second = awaitGateway(1);
