@@ -238,6 +238,7 @@ class RangeDeletionTest {
         ddl.execute("create table if not exists w(id int primary key, u int unique)");
         ddl.execute("insert into w select x, x from generate_series(1, 200) x");
         long table = session.knownCatalog().named("w").orElseThrow().number();
+        dml.execute("set meridian.replay = off"); // A replay would commit after the TRUNCATE.
         writer.setAutoCommit(false);
         var savepoint = writer.setSavepoint();
         dml.execute("insert into w values (500, 500)");

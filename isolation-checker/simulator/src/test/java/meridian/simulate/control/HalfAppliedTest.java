@@ -320,9 +320,8 @@ class HalfAppliedTest {
                             db.withReservedKeys()
                                 .transact(
                                     tx -> {
-                                      Catalog.EMPTY
-                                          .nextVersion(Catalog.EMPTY)
-                                          .write(tx, Catalog.EMPTY);
+                                      Catalog before = Catalog.read(tx);
+                                      before.nextVersion(before).write(tx, before);
                                       return true;
                                     }));
             operator.await("the schema change", created::isDone);
