@@ -167,8 +167,6 @@ public final class ChangesCommand implements Callable<Integer> {
   /// The changes before the usual start that this run is fetching, until it has synced them.
   private Optional<OutputProgress.Gap> missed = Optional.empty();
 
-  private boolean skipsMissed;
-
   private BooleanSupplier isStopRequested = () -> false;
 
   /// Present from a truncation until the lines that it may have destroyed are synced again.
@@ -238,7 +236,7 @@ public final class ChangesCommand implements Callable<Integer> {
           if (missed.isEmpty() || never.errorReason() != ErrorReason.SNAPSHOT_TOO_OLD) {
             throw never;
           }
-          giveUpMissed(err);
+          throw tooOld(missed.get());
         } catch (EventFile.Displaced rotated) {
           if (rotated.isTruncated) {
             rewind(err);
@@ -279,29 +277,20 @@ public final class ChangesCommand implements Callable<Integer> {
     return file.isPresent() && !skipsConfirm;
   }
 
-  /// Fails, or falls back to the usual start, once the missed changes have proved too old.
-  private void giveUpMissed(PrintWriter err) {
+  /// Returns the failure for missed changes that have proved too old.
+  private BackupException tooOld(OutputProgress.Gap gap) {
     if (marker.isPresent()) {
-      throw gap();
+      return gap();
     }
-    OutputProgress.Gap gap = missed.orElseThrow();
-    String problem =
-        "%s, and the cluster no longer has the changes after %s"
-            .formatted(gap.cause(), TimestampText.text(gap.after()));
-    if (gap.isRequired()) {
-      throw new BackupException(
-          ExitCode.GONE,
-          problem
-              + ": start again with --snapshot, or skip them "
-              + (feedName.isPresent()
-                  ? "with --after " + WatchToken.after(reached).format()
-                  : "by deleting the file"));
-    }
-    err.println("warning: " + problem + ": if your output lacks any, start again with --snapshot");
-    err.flush();
-    missed = Optional.empty();
-    skipsMissed = true;
-    synced = new SyncPoints();
+    return new BackupException(
+        ExitCode.GONE,
+        "%s, and the cluster no longer has the changes after %s: start again with --snapshot, or skip them %s"
+            .formatted(
+                gap.cause(),
+                TimestampText.text(gap.after()),
+                feedName.isPresent()
+                    ? "with --after " + WatchToken.after(reached).format()
+                    : "by deleting the file"));
   }
 
   private void findMissed(EventOutput out, Optional<ChangeFeed> feed, PrintWriter err)
@@ -310,7 +299,7 @@ public final class ChangesCommand implements Callable<Integer> {
     if (marker.isPresent()) {
       missed = marker.get().gap(out.lastToken()).or(() -> missed);
     }
-    if (missed.isPresent() && missed.get().isRequired()) {
+    if (missed.isPresent()) {
       if (missed.get().after().equals(Timestamp.ZERO)) {
         throw gap();
       }
@@ -328,8 +317,7 @@ public final class ChangesCommand implements Callable<Integer> {
             + " was truncated by another program, and its copy may lack lines: start again with --after and the copy's last token, or with --snapshot");
   }
 
-  /// A failure must not prevent the repair. Files are often rotated by truncation because their
-  /// writer may not create files in their directory.
+  /// A failure must not prevent the repair, and the checkpoint still shows the gap to a restart.
   private void markGap(PrintWriter err) {
     var created = new TruncationMarker(file.orElseThrow());
     try {
@@ -378,7 +366,7 @@ public final class ChangesCommand implements Callable<Integer> {
     boolean resumes = synced.last().isEmpty() && after.isEmpty() && !hasSnapshot;
     boolean continuesFile = resumes && file.filter(Files::exists).isPresent();
     try (var out = new EventOutput(file, rotateBytes)) {
-      if (resumes && file.isPresent() && !skipsMissed) {
+      if (resumes && file.isPresent()) {
         findMissed(out, feed, err);
       }
       Optional<WatchToken> start = missed.map(gap -> WatchToken.after(gap.after())).or(() -> first);

@@ -5,18 +5,17 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import meridian.backup.BackupException;
 import meridian.backup.feed.Checkpoint.Mark;
+import meridian.exit.ExitCode;
 import meridian.model.Timestamp;
 import meridian.txn.WatchToken;
 
 /// Records how far an output file was written, and finds the lines that a rotation has destroyed,
 /// so that a restart repeats them (rule W13).
 public final class OutputProgress {
-  /// Changes that the output may lack.
-  ///
-  /// @param isRequired whether the command must fail if the cluster no longer has them. Otherwise
-  ///   nothing suggests that there were any, or no feed was meant to retain them
-  public record Gap(Timestamp after, boolean isRequired, String cause) {}
+  /// Changes that the output may lack. The command fails if the cluster no longer has them.
+  public record Gap(Timestamp after, String cause) {}
 
   private final Path file;
   private final String source;
@@ -25,7 +24,6 @@ public final class OutputProgress {
   private Optional<Checkpoint> saved;
   private Mark begin = Mark.UNKNOWN;
   private Timestamp gapEnd = Timestamp.ZERO;
-  private boolean hasWarned;
 
   /// Call it before the file is opened.
   ///
@@ -36,6 +34,9 @@ public final class OutputProgress {
     this.err = err;
     this.isNewFile = !Files.exists(file);
     this.saved = Checkpoint.read(file);
+    if (!isNewFile && !Files.isWritable(file.toAbsolutePath().resolveSibling(""))) {
+      throw cannotRecord("its directory is not writable");
+    }
   }
 
   /// Finds missing changes before the feed's position or, without a feed, before the present.
@@ -70,30 +71,27 @@ public final class OutputProgress {
     if (last.isPresent()) {
       return saved
           .filter(known -> last.get().isBefore(known.end().position()))
-          .map(_ -> new Gap(last.get(), true, file + " may lack its latest lines"));
+          .map(_ -> new Gap(last.get(), file + " may lack its latest lines"));
     }
     Optional<RotatedCopy> copy = RotatedCopy.newest(file);
     if (saved.isEmpty()) {
       return copy.flatMap(RotatedCopy::end)
-          .map(end -> new Gap(end, false, file + " has no recorded position"));
+          .map(end -> new Gap(end, file + " has no recorded position"));
     }
     Checkpoint known = saved.get();
     Timestamp copied =
         Timestamp.max(
             known.begin().position(), copy.flatMap(RotatedCopy::end).orElse(Timestamp.ZERO));
     if (known.isStartOfRepair()) {
-      return Optional.of(new Gap(copied, false, "the repair of " + file + " was interrupted"));
+      return Optional.of(new Gap(copied, "the repair of " + file + " was interrupted"));
     }
     if (copy.isPresent() && copy.get().lacksLinesOf(known)) {
       return Optional.of(
           new Gap(
               copied,
-              true,
               "%s was truncated, and its copy %s lacks lines".formatted(file, copy.get().path())));
     }
-    return hasFeed
-        ? Optional.empty()
-        : Optional.of(new Gap(known.through(), false, file + " is empty"));
+    return hasFeed ? Optional.empty() : Optional.of(new Gap(known.through(), file + " is empty"));
   }
 
   /// This is no gap: a confirmation applies to every reader, so that readers can take turns.
@@ -143,14 +141,16 @@ public final class OutputProgress {
     try {
       checkpoint.write(file);
     } catch (IOException failure) {
-      // The output itself needs no right to create files in its directory, so continue.
-      if (!hasWarned) {
-        warn(
-            "cannot write %s (%s): allow that, or restart only with --after and your last token"
-                .formatted(Checkpoint.path(file), failure));
-      }
-      hasWarned = true;
+      throw cannotRecord(failure.toString());
     }
+  }
+
+  /// Without a checkpoint, a restart could not tell that a rotation has destroyed lines.
+  private BackupException cannotRecord(String cause) {
+    return new BackupException(
+        ExitCode.CANNOT_CREATE,
+        "cannot write %s (%s): let this command create files beside its output"
+            .formatted(Checkpoint.path(file), cause));
   }
 
   private Mark mark(Timestamp position) {

@@ -36,8 +36,6 @@ public record TruncationMarker(Path output) {
         .map(text -> new Timestamp(Long.parseLong(text.strip())))
         .map(start -> lastToken.map(EventFile::timestamp).orElse(start))
         .map(
-            after ->
-                new OutputProgress.Gap(
-                    after, true, "the repair of " + output + " was interrupted"));
+            after -> new OutputProgress.Gap(after, "the repair of " + output + " was interrupted"));
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
+import meridian.backup.BackupException;
 import meridian.model.Timestamp;
 import meridian.txn.WatchToken;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +54,7 @@ class OutputProgressTest {
     try (var out = new EventOutput(Optional.of(file()), Long.MAX_VALUE)) {
       return progress
           .gap(out.lastToken(), Optional.of(new Timestamp(feedPosition)))
-          .map(gap -> (gap.isRequired() ? "required " : "optional ") + gap.after().packed())
+          .map(gap -> "after " + gap.after().packed())
           .orElse("none");
     }
   }
@@ -77,16 +78,24 @@ class OutputProgressTest {
   }
 
   @Test
+  void aReaderThatCannotRecordItsProgressFails() throws IOException {
+    Files.delete(Checkpoint.path(file()));
+    Files.createDirectories(Checkpoint.path(file()).resolve("occupied"));
+    var failure = assertThrows(BackupException.class, () -> run(20, Long.MAX_VALUE));
+    assertTrue(failure.toString().contains("let this command create files"), failure::toString);
+  }
+
+  @Test
   void linesAfterTheCopyAreRepeated() throws IOException {
     Path copy = Files.copy(file(), directory.resolve("out.1"));
     run(20, Long.MAX_VALUE);
-    assertEquals("required 15", gapAfterTruncation(30));
+    assertEquals("after 15", gapAfterTruncation(30));
     try (var compressed =
         new GZIPOutputStream(Files.newOutputStream(directory.resolve("out.1.gz")))) {
       Files.copy(copy, compressed);
     }
     Files.delete(copy);
-    assertEquals("required 15", gap(30));
+    assertEquals("after 15", gap(30));
   }
 
   @Test
@@ -97,13 +106,13 @@ class OutputProgressTest {
     var repair = new OutputProgress(file(), "feed", new PrintWriter(err));
     assertTrue(repair.gap(Optional.empty(), Optional.of(new Timestamp(50))).isPresent());
     run(repair, 15, Long.MAX_VALUE);
-    assertEquals("required 20", gap(50));
+    assertEquals("after 20", gap(50));
   }
 
   @Test
   void anInterruptedRepairWithoutACheckpointContinues() throws IOException {
     run(repairWithoutACheckpoint(), 15, Long.MAX_VALUE);
-    assertEquals("required 20", gap(50));
+    assertEquals("after 20", gap(50));
   }
 
   @Test
@@ -112,16 +121,16 @@ class OutputProgressTest {
     try (var out = new EventOutput(Optional.of(file()), Long.MAX_VALUE)) {
       repair.opened(out, new Timestamp(15));
     }
-    assertEquals("optional 15", gap(50));
+    assertEquals("after 15", gap(50));
     Files.writeString(directory.resolve("out.1"), "");
-    assertEquals("optional 15", gap(50));
+    assertEquals("after 15", gap(50));
   }
 
   @Test
   void aRepairThatIsInterruptedDuringARotationContinues() throws IOException {
     run(repairWithoutACheckpoint(), 15, Long.MAX_VALUE);
     Files.move(file(), directory.resolve("out.2"));
-    assertEquals("optional 20", gap(50));
+    assertEquals("after 20", gap(50));
   }
 
   @Test
@@ -156,7 +165,7 @@ class OutputProgressTest {
     Path copy = Files.writeString(directory.resolve("out.1.xz"), "?");
     assertEquals("none", gapAfterTruncation(20));
     Files.setLastModifiedTime(copy, FileTime.fromMillis(2_000));
-    assertEquals("required 10", gap(20));
+    assertEquals("after 10", gap(20));
   }
 
   @Test
@@ -182,6 +191,6 @@ class OutputProgressTest {
     Files.delete(Checkpoint.path(file()));
     assertEquals("none", gap(20));
     Files.copy(file(), directory.resolve("out.1"));
-    assertEquals("optional 15", gapAfterTruncation(20));
+    assertEquals("after 15", gapAfterTruncation(20));
   }
 }
