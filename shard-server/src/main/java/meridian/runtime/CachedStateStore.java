@@ -26,6 +26,7 @@ import meridian.storage.StoredChains;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.VersionBlock;
+import meridian.txn.RangeSizes;
 
 /// A state store that caches the newest versions of frequently read keys, decoded and with their
 /// checksums verified. The node's event loop reads it, and another thread flushes it.
@@ -177,6 +178,11 @@ public final class CachedStateStore implements StateStore {
   public StateChunk page(
       ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax) {
     return store.page(shard, range, reverse, at, keysMax, bytesMax);
+  }
+
+  @Override
+  public RangeSizes sizes(ShardId shard, KeyRange range) {
+    return store.sizes(shard, range);
   }
 
   @Override

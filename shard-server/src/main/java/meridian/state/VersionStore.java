@@ -22,6 +22,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.WriteBlock;
 import meridian.storage.CorruptRecord;
+import meridian.storage.EmptyStateReader;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
@@ -30,6 +31,7 @@ import meridian.storage.StateReader;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.VersionBlock;
+import meridian.txn.RangeSizes;
 
 /// The multi-version store of one shard: its versions and transaction outcomes as of the last
 /// applied slot. It combines the flushed data with the memtables written since. Old versions are
@@ -491,6 +493,21 @@ public final class VersionStore {
                   .orElse(Collections.emptyIterator()),
               visitor);
     }
+  }
+
+  /// Visits the newest version of each key of a range in the memtables, in key order.
+  public void scanInMemory(KeyRange range, Visitor visitor) {
+    new MergedScan(shard, new EmptyStateReader(), false, Timestamp.MAX)
+        .run(
+            range,
+            fresh.versions.within(range, false),
+            flushing.map(f -> f.versions.within(range, false)).orElse(Collections.emptyIterator()),
+            (key, then, newest) -> visitor.visit(key, newest));
+  }
+
+  /// See [StateReader#sizes].
+  public RangeSizes flushedSizes(KeyRange range) {
+    return flushed.sizes(shard, range);
   }
 
   /// A visitor that may bound the bytes that its scan reads (rule S11).

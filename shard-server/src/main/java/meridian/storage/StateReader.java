@@ -8,6 +8,7 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.txn.RangeSizes;
 
 /// Reads the flushed state. Each read reflects the last completed flush. Use only on the node's
 /// thread, except that a store without a cache allows prefetching.
@@ -28,6 +29,11 @@ public interface StateReader {
   /// @throws CorruptRecord if the first key may be damaged
   StateChunk page(
       ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax);
+
+  /// Estimates the sizes within a range from indexes alone. A store without them reports nothing.
+  default RangeSizes sizes(ShardId shard, KeyRange range) {
+    return new RangeSizes(List.of());
+  }
 
   /// Returns the oldest version of a key at or after a timestamp, followed by the next newer ones
   /// if they are small.

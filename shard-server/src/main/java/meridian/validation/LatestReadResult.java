@@ -6,6 +6,7 @@ import meridian.commit.ParticipantMessage;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.state.ShardState;
+import meridian.txn.Projection;
 import meridian.txn.Reading;
 
 /// The newest applied versions that a read asks for. Ranges beyond its budget get no page, and the
@@ -34,8 +35,12 @@ public record LatestReadResult(List<Reading.Page> pages, Timestamp newest, Times
       if (bytes >= Limits.PAGE_BYTES_MAX || budget.isSpent()) {
         break;
       }
+      if (range.projection() == Projection.Plain.SIZES && !range.reverse()) {
+        pages.add(SizePages.read(shardState, range.keys(), budget, request.generation(), slot));
+        continue;
+      }
       PageBuilder builder = new PageBuilder(range, budget);
-      shardState.scan(range.keys(), range.reverse(), builder);
+      builder.fill(keys -> shardState.scan(keys, range.reverse(), builder));
       pages.add(builder.page(shardState.shard(), request.generation(), slot));
       newest = Timestamp.max(newest, builder.newest());
       deletion = Timestamp.max(deletion, builder.newestDeletion());

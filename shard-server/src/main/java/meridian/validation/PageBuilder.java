@@ -3,6 +3,7 @@ package meridian.validation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -11,7 +12,9 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.state.VersionStore;
 import meridian.storage.Version;
+import meridian.txn.Projection;
 import meridian.txn.Reading;
+import meridian.txn.Tally;
 
 /// Builds one page of a range read, from the newest versions or a snapshot. A page that exhausts
 /// the request's budget ends early, even without rows, and reports which keys it covers and which
@@ -32,11 +35,33 @@ public final class PageBuilder implements VersionStore.Visitor, VersionStore.Pas
   /// The page's last key, if the page has ended before the end of the range.
   private Optional<Key> lastKey = Optional.empty();
 
+  /// Where the scan must resume, after a key whose prefix makes further keys irrelevant.
+  private KeyRange skipTo = KeyRange.NONE;
+
+  /// The [Tally] of a count.
+  private long counted;
+
+  private long fingerprint;
+
   public PageBuilder(Reading.Range range, ScanBudget budget) {
     this.budget = budget;
     this.range = range;
     this.rowsMax =
-        range.limit() == 0 ? Limits.PAGE_ROWS_MAX : Math.min(range.limit(), Limits.PAGE_ROWS_MAX);
+        range.limit() == 0
+            ? Limits.PAGE_ROWS_MAX
+            : Math.min(range.limit(), Limits.STREAMED_PAGE_ROWS_MAX);
+  }
+
+  /// Fills the page.
+  ///
+  /// @param scan visits some keys of the range with this builder
+  public void fill(Consumer<KeyRange> scan) {
+    scan.accept(range.keys());
+    while (lastKey.isEmpty() && !skipTo.isEmpty()) {
+      KeyRange keys = skipTo;
+      skipTo = KeyRange.NONE;
+      scan.accept(keys);
+    }
   }
 
   @Override
@@ -51,12 +76,12 @@ public final class PageBuilder implements VersionStore.Visitor, VersionStore.Pas
       slotChanged = Math.min(slotChanged, latest.slot());
       bytesRead += then.map(PageBuilder::valueBytes).orElse(0);
     }
-    then.ifPresent(version -> show(key, version));
+    boolean skips = then.isPresent() && show(key, then.get());
     budget.visited(bytesRead);
     if (rows.size() >= rowsMax || bytes >= Limits.PAGE_BYTES_MAX || budget.isSpent()) {
       lastKey = Optional.of(key);
     }
-    return lastKey.isEmpty();
+    return lastKey.isEmpty() && !skips;
   }
 
   @Override
@@ -64,14 +89,35 @@ public final class PageBuilder implements VersionStore.Visitor, VersionStore.Pas
     budget.readHidden(hidden);
   }
 
-  private void show(Key key, Version version) {
+  /// Adds a version to the page, and returns whether the scan must skip the keys that follow.
+  private boolean show(Key key, Version version) {
     newest = Timestamp.max(newest, version.ts());
     if (version.value().isEmpty()) {
       newestDeletion = Timestamp.max(newestDeletion, version.ts());
-    } else {
-      rows.add(new Reading.Row(key, version.value().get(), version.ts(), version.lifetime()));
-      bytes += key.size() + valueBytes(version);
+      return false;
     }
+    if (isCount()) {
+      counted++;
+      fingerprint += Tally.hash(key, version.ts());
+      return false;
+    }
+    Value value =
+        range.projection() instanceof Projection.Prefixes
+                || range.projection() == Projection.Plain.KEYS
+            ? Value.EMPTY
+            : version.value().get();
+    rows.add(new Reading.Row(key, value, version.ts(), version.lifetime()));
+    bytes += key.size() + value.size() + version.lifetime().sizeBytes();
+    Optional<Key> prefix = range.projection().prefixOf(key);
+    if (prefix.isPresent()) {
+      skipTo = range.after(KeyRange.prefix(prefix.get()));
+      budget.searched();
+    }
+    return prefix.isPresent();
+  }
+
+  private boolean isCount() {
+    return range.projection() == Projection.Plain.COUNT;
   }
 
   private static int valueBytes(Version version) {
@@ -88,9 +134,10 @@ public final class PageBuilder implements VersionStore.Visitor, VersionStore.Pas
     return newest;
   }
 
-  /// Returns the largest timestamp of a deletion whose key the page omits.
+  /// Returns the largest timestamp that the page reflects without a row: that of a deletion, or of
+  /// any version that was counted.
   public Timestamp newestDeletion() {
-    return newestDeletion;
+    return isCount() ? newest : newestDeletion;
   }
 
   /// Returns the finished page.
@@ -99,21 +146,17 @@ public final class PageBuilder implements VersionStore.Visitor, VersionStore.Pas
   ///   reports an earlier slot, so that validation detects the change (rule S1)
   public Reading.Page page(ShardId shard, int generation, long slot) {
     long shown = RebuildCountCodec.atMost(slot, slotChanged - 1);
-    KeyRange keys = range.keys();
-    if (lastKey.isEmpty() || keys.isPoint()) {
-      return new Reading.Page(shard, generation, shown, keys, rows, Optional.empty());
-    }
-    Key last = lastKey.get();
-    KeyRange covered =
-        range.reverse() ? new KeyRange(last, keys.end()) : KeyRange.of(keys.start(), last.next());
     KeyRange rest =
-        range.reverse() ? KeyRange.of(keys.start(), last) : new KeyRange(last.next(), keys.end());
+        lastKey.isEmpty() || range.keys().isPoint()
+            ? KeyRange.NONE
+            : range.after(KeyRange.point(lastKey.get()));
     return new Reading.Page(
         shard,
         generation,
         shown,
-        covered,
+        range.upTo(rest),
         rows,
-        rest.isEmpty() ? Optional.empty() : Optional.of(rest));
+        rest.isEmpty() ? Optional.empty() : Optional.of(rest),
+        isCount() ? Optional.of(new Tally(counted, fingerprint)) : Optional.empty());
   }
 }

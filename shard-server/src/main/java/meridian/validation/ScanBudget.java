@@ -15,6 +15,9 @@ public final class ScanBudget {
   /// The limit on the bytes read, whether or not they are returned.
   private static final long BYTES_MAX = 4L * Limits.PAGE_BYTES_MAX;
 
+  /// What a new search costs, in visited keys.
+  private static final int SEARCH_KEYS = 16;
+
   private final int keysMax;
   private int keys;
   private long bytes;
@@ -38,6 +41,15 @@ public final class ScanBudget {
 
   public void readHidden(int hidden) {
     bytes += hidden;
+  }
+
+  /// Charges for a scan that resumes at another key.
+  void searched() {
+    keys += SEARCH_KEYS;
+  }
+
+  void spend() {
+    keys = Math.max(keys, keysMax);
   }
 
   /// Wraps a visitor, so that values hidden by range tombstones are charged to this budget.

@@ -199,7 +199,7 @@ public final class SnapshotReads {
           break; // The coordinator requests the remaining ranges again.
         }
         PageBuilder builder = new PageBuilder(range, budget);
-        shardState.scanAsOf(range.keys(), range.reverse(), request.at(), builder);
+        builder.fill(keys -> shardState.scanAsOf(keys, range.reverse(), request.at(), builder));
         long slot = host.pageSlot();
         pages.add(builder.page(shard, request.generation(), slot));
         deletion = Timestamp.max(deletion, builder.newestDeletion());

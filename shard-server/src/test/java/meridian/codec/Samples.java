@@ -33,6 +33,7 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
+import meridian.txn.Projection;
 
 /// Generates random records from their declared components, so that new message types are covered
 /// automatically. Small numbers and empty lists are frequent.
@@ -101,6 +102,9 @@ final class Samples {
     } else if (plain == RefusalDetail.MissingMemberRight.class) {
       // A member's name is never empty.
       return new RefusalDetail.MissingMemberRight("m" + of(String.class), of(Key.class));
+    } else if (plain == Projection.Prefixes.class) {
+      // A delimiter is never empty.
+      return new Projection.Prefixes(chance.nextInt(100), of(Key.class).next());
     } else if (plain == ProgramCall.class) {
       return programCall();
     } else if (plain == Program.class) {

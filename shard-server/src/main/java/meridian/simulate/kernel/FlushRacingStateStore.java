@@ -18,6 +18,7 @@ import meridian.storage.StateStore;
 import meridian.storage.StoredChains;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
+import meridian.txn.RangeSizes;
 
 /// A state store that lets other work happen before each read. On a real server, that is where the
 /// thread that flushes can overtake the thread that steps the node.
@@ -44,6 +45,11 @@ final class FlushRacingStateStore implements StateStore {
   public StateChunk page(
       ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax) {
     return reading().page(shard, range, reverse, at, keysMax, bytesMax);
+  }
+
+  @Override
+  public RangeSizes sizes(ShardId shard, KeyRange range) {
+    return reading().sizes(shard, range);
   }
 
   @Override

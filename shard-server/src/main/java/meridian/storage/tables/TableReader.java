@@ -31,6 +31,7 @@ import meridian.storage.StoredChains;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.cells.RecordFormat;
+import meridian.txn.RangeSizes;
 
 /// Reads the state from tables. Each read uses one immutable view of its shard. Thread-safe.
 public class TableReader implements StateReader {
@@ -148,6 +149,18 @@ public class TableReader implements StateReader {
       bytes += newest.sizeBytes() + then.map(Row::sizeBytes).orElse(0L);
     }
     return new StateChunk(rows, !cursor.hasNext());
+  }
+
+  @Override
+  public RangeSizes sizes(ShardId shard, KeyRange range) {
+    List<Run> within =
+        new RowSet(versionRuns(shard), List.of()).within(RowSpan.of(range), runs::clip).runs();
+    return new RangeSizes(
+        within.isEmpty()
+            ? List.of()
+            : Loops.map(
+                SizeStrata.of(within, range, RangeSizes.PIECES_PER_PAGE, runs.blocks()),
+                stratum -> new RangeSizes.Piece(stratum.keys().start(), stratum.bytes())));
   }
 
   @Override

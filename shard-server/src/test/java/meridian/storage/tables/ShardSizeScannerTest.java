@@ -23,6 +23,7 @@ import meridian.storage.StateStoreContract;
 import meridian.storage.Version;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
+import meridian.txn.RangeSizes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,28 @@ class ShardSizeScannerTest {
     assertTrue(all > KEYS * 1_000 && all < KEYS * 1_100, all + " bytes");
     assertEquals(0, stored.of(new ShardId(2)));
     assertEquals(all, stored.live(SHARD, KeyRange.ALL, () -> true).bytes());
+  }
+
+  @Test
+  @Tag("slow")
+  void theIndexesEstimateTheSizesWithinARange() {
+    var disk = new MemoryDisk(new WireRecordFormat());
+    disk.configure(TableOptions.DEFAULT, () -> false);
+    var store = disk.openState();
+    Optional<Value> value = Optional.of(Value.wrap(new byte[200]));
+    flush(store, 1, IntStream.range(0, 30_000), value);
+    flush(store, 2, IntStream.range(30_000, 40_000), value);
+    double rowBytes = Row.of(key(0), new Version(Timestamp.ZERO, 1, value)).sizeBytes();
+    KeyRange range = KeyRange.of(key(15_000), key(35_000));
+
+    RangeSizes sizes = store.sizes(SHARD, range);
+
+    assertEquals(20_000, sizes.bytes() / rowBytes, 600);
+    assertTrue(sizes.pieces().size() > 16 && sizes.pieces().size() < 100);
+    assertTrue(sizes.pieces().stream().allMatch(piece -> range.contains(piece.from())));
+    assertTrue(
+        KeyRange.of(key(24_000), key(26_500)).contains(sizes.inPieces(2).pieces().get(1).from()));
+    assertEquals(0, store.sizes(SHARD, KeyRange.from(key(50_000))).bytes());
   }
 
   /// The first quarter of the keys is deleted, and the second has three versions of each.

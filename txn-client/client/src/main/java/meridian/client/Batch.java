@@ -111,7 +111,7 @@ public final class Batch {
         switch (write) {
           case Write.Put(Key key, Optional<Value> value, Lifetime lifetime) ->
               value.ifPresentOrElse(set -> tx.write(key, set, lifetime), () -> tx.delete(key));
-          case Write.Add(Key key, long delta) -> tx.addBlind(key, delta);
+          case Write.Add(Key key, long delta) -> tx.increment(key, delta);
         }
       }
     }

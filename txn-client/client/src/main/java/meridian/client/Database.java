@@ -31,6 +31,7 @@ import meridian.txn.InvalidRequest;
 import meridian.txn.Moment;
 import meridian.txn.NoEffectDetector;
 import meridian.txn.ReadBudget;
+import meridian.txn.Reading;
 import meridian.txn.RoundTrips;
 import meridian.txn.Session;
 import meridian.txn.TxnOptions;
@@ -468,19 +469,22 @@ public final class Database implements AutoCloseable {
   }
 
   private RangeScan scan(KeyRange range, ReadOptions how, PagedRangeReader.Pages pages) {
-    return new RangeScan(
-        range,
-        (keys, limit, reverse) -> read(how, tx -> tx.rows(keys, limit, reverse)),
-        (keys, limit, reverse, onProgress) ->
-            new PagedRangeReader<>(
-                this,
-                how,
-                pages,
-                keys,
-                limit,
-                reverse,
-                onProgress,
-                (_, entries) -> List.copyOf(entries)));
+    return new RangeScan(range, new PagedRangeReader.Source(this, driver, how, pages));
+  }
+
+  /// Estimates the size of a range's keys and values, in bytes, from the indexes of the nearest
+  /// replicas' files. It includes 16 bytes for each key, and may include overwritten or deleted
+  /// values that the servers still store.
+  public long estimateSize(KeyRange range) {
+    return new SizeEstimator(this).bytes(range);
+  }
+
+  /// Returns ascending keys that divide a range into parts of similar [size][#estimateSize], for
+  /// example to give each to a worker. There are `parts - 1` keys, or fewer if the range is small.
+  ///
+  /// @throws IllegalArgumentException if `parts` is less than 1
+  public List<Key> splitPoints(KeyRange range, int parts) {
+    return new SizeEstimator(this).splitPoints(range, parts);
   }
 
   /// Internal: retains the snapshot of a paged scan until its next page, if that follows within a
@@ -493,15 +497,11 @@ public final class Database implements AutoCloseable {
   /// includes its expiry deadline or lease. Used by backups. An empty page marks the end.
   public Supplier<List<EntryWithLifetime>> pagesWithLifetimes(
       KeyRange range, ReadOptions how, Runnable onProgress) {
-    return new PagedRangeReader<>(
-        this,
-        how,
-        PagedRangeReader.Pages.INDEPENDENT,
-        range,
-        0,
-        false,
-        onProgress,
-        ReadTransaction::withLifetimes);
+    var all = new Reading.Range(range, 0, false);
+    return new RowPages<>(
+        new PagedRangeReader(this, driver, how, PagedRangeReader.Pages.WITH_LIFETIMES, all),
+        row -> new EntryWithLifetime(RowPages.entryOf(row), row.lifetime()),
+        onProgress);
   }
 
   /// Whether the only address of this connection is a learner. All reads then come from consistent

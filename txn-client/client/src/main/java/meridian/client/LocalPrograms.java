@@ -22,7 +22,7 @@ public final class LocalPrograms {
   /// not make an expiring key permanent (rule X5).
   private static Lifetime lifetime(Key key, ProgramBatch batch, Transaction tx) {
     return Optional.ofNullable(batch.lifetimes().get(key))
-        .or(() -> tx.getEntry(key).map(entry -> tx.withLifetime(entry).lifetime()))
+        .or(() -> tx.getEntry(key).map(_ -> tx.lifetimeOfRead(key)))
         .orElse(Lifetime.none());
   }
 

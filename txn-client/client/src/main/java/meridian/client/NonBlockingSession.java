@@ -16,6 +16,8 @@ import meridian.txn.Attempt;
 import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
 import meridian.txn.Entry;
+import meridian.txn.Reading;
+import meridian.txn.Stretch;
 import meridian.txn.TxnBody;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
@@ -55,6 +57,11 @@ public final class NonBlockingSession {
             (attempt, then) ->
                 attempt.step(attempt.scan(range, Limits.PAGE_ROWS_MAX, reverse), then));
     read(reader, how, done);
+  }
+
+  /// Reads the start of a range with one request, in a read-only transaction.
+  void stretch(Reading.Range range, ReadOptions how, Consumer<CallbackResult<Stretch>> done) {
+    read(new Reader<Stretch>((attempt, then) -> attempt.stretch(range, then)), how, done);
   }
 
   private <T> void read(Reader<T> reader, ReadOptions how, Consumer<CallbackResult<T>> done) {

@@ -3,47 +3,37 @@ package meridian.client;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.txn.Entry;
+import meridian.txn.InvalidRequest;
+import meridian.txn.Projection;
+import meridian.txn.Reading;
+import meridian.txn.Stretch;
+import meridian.txn.Tally;
 
 /// A lazy scan of a key range. The range is read again each time its rows are requested.
 public final class RangeScan {
-  /// Reads all rows.
-  interface Rows {
-    List<Entry> read(KeyRange range, int limit, boolean reverse);
+  private final ScanSource source;
+  private final Reading.Range range;
+  private final boolean isOrdered;
+
+  RangeScan(KeyRange range, ScanSource source) {
+    this(source, new Reading.Range(range, 0, false), true);
   }
 
-  /// Starts a paged read. An empty page marks the end.
-  interface Pages {
-    /// @param onProgress runs when the scan has advanced without finding a row
-    Supplier<List<Entry>> start(KeyRange range, int limit, boolean reverse, Runnable onProgress);
-  }
-
-  private static final RangeScan EMPTY =
-      new RangeScan(
-          KeyRange.NONE,
-          (range, limit, reverse) -> List.of(),
-          (range, limit, reverse, onProgress) -> List::of);
-
-  private final KeyRange range;
-  private final Rows rows;
-  private final Pages pages;
-  private final int limit;
-  private final boolean isReverse;
-
-  RangeScan(KeyRange range, Rows rows, Pages pages) {
-    this(range, rows, pages, 0, false);
-  }
-
-  private RangeScan(KeyRange range, Rows rows, Pages pages, int limit, boolean isReverse) {
+  private RangeScan(ScanSource source, Reading.Range range, boolean isOrdered) {
+    this.source = source;
     this.range = range;
-    this.rows = rows;
-    this.pages = pages;
-    this.limit = limit;
-    this.isReverse = isReverse;
+    this.isOrdered = isOrdered;
+  }
+
+  private RangeScan with(KeyRange keys, int limit, boolean reverse, Projection projection) {
+    return new RangeScan(source, new Reading.Range(keys, limit, reverse, projection), isOrdered);
   }
 
   /// Returns a scan limited to `rowsMax` rows. If `rowsMax` is 0, the scan is empty and performs no
@@ -54,7 +44,8 @@ public final class RangeScan {
     if (rowsMax < 0) {
       throw new IllegalArgumentException("the limit is " + rowsMax + ": use 0 or more");
     }
-    return rowsMax == 0 ? EMPTY : new RangeScan(range, rows, pages, rowsMax, isReverse);
+    KeyRange keys = rowsMax == 0 ? KeyRange.NONE : range.keys();
+    return with(keys, rowsMax, range.reverse(), range.projection());
   }
 
   /// Equivalent to [#limit].
@@ -64,20 +55,73 @@ public final class RangeScan {
 
   /// Returns a scan in the opposite direction.
   public RangeScan reverse() {
-    return new RangeScan(range, rows, pages, limit, !isReverse);
+    return with(range.keys(), range.limit(), !range.reverse(), range.projection());
+  }
+
+  /// Returns a scan whose entries have empty values, which the servers then need not send.
+  public RangeScan keysOnly() {
+    return with(range.keys(), range.limit(), range.reverse(), Projection.Plain.KEYS);
+  }
+
+  /// Returns a scan whose pages may come in any order. Outside a transaction, a long scan without a
+  /// limit then reads several shards at once.
+  public RangeScan unordered() {
+    return new RangeScan(source, range, false);
+  }
+
+  /// Returns the number of rows, which the servers count without sending them. In a transaction,
+  /// the count includes the transaction's own writes, and the commit validates the range.
+  public long count() {
+    return range.limit() == 0 ? tally().rows() : keysOnly().stream().count();
+  }
+
+  /// Internal: counts all rows of the range, whatever the limit, and hashes their versions.
+  public Tally tally() {
+    Supplier<Optional<Stretch>> stretches =
+        source.stretches(new Reading.Range(range.keys(), 0, false, Projection.Plain.COUNT), false);
+    Tally sum = Tally.NONE;
+    for (var next = stretches.get(); next.isPresent(); next = stretches.get()) {
+      sum = sum.plus(next.get().tally());
+    }
+    return sum;
+  }
+
+  /// Lists the keys that start with `parent` like the entries of a directory. Each key is cut after
+  /// the first delimiter that follows `parent`, and each distinct result is returned once. The
+  /// servers skip the other keys with the same prefix. A limit applies to the results.
+  ///
+  /// For the keys `a/1`, `a/b/1` and `a/b/2`, the parent `a/` and the delimiter `/` give `a/1` and
+  /// `a/b/`.
+  ///
+  /// @throws PermanentException if the delimiter is empty
+  public Stream<Key> prefixes(Key parent, Key delimiter) {
+    Projection prefixes;
+    try {
+      prefixes = new Projection.Prefixes(parent.size(), delimiter);
+    } catch (InvalidRequest wrong) {
+      throw BlockingSession.translated(wrong);
+    }
+    KeyRange children = KeyRange.prefix(parent);
+    // An inverted range stays as it is, and is reported like that of any other scan.
+    KeyRange keys =
+        range.keys().isEmpty()
+            ? range.keys()
+            : children.overlaps(range.keys()) ? children.intersect(range.keys()) : KeyRange.NONE;
+    return with(keys, range.limit(), range.reverse(), prefixes).stream().map(Entry::key);
   }
 
   /// Reads all rows into memory and returns them.
   public List<Entry> list() {
-    return rows.read(range, limit, isReverse);
+    return range.projection() == Projection.Plain.ROWS ? source.rows(range) : stream().toList();
   }
 
-  /// Returns a stream of the rows, which fetches one page at a time on demand.
+  /// Returns a stream of the rows, which fetches [#pages()] on demand.
   public Stream<Entry> stream() {
     return StreamSupport.stream(pages().spliterator(), false).flatMap(List::stream);
   }
 
-  /// Returns the rows as non-empty pages, each fetched on demand.
+  /// Returns the rows as non-empty pages of at most 1,000 rows, which are fetched on demand.
+  /// Outside a transaction, a long scan without a limit reads a few megabytes ahead.
   public Iterable<List<Entry>> pages() {
     return pages(() -> {});
   }
@@ -88,7 +132,7 @@ public final class RangeScan {
   ///
   /// @param onProgress called on the iterating thread after each such read
   public Iterable<List<Entry>> pages(Runnable onProgress) {
-    return () -> new PageIterator(pages.start(range, limit, isReverse, onProgress));
+    return () -> new PageIterator(source.pages(range, isOrdered, onProgress));
   }
 
   private static final class PageIterator implements Iterator<List<Entry>> {

@@ -21,7 +21,10 @@ import meridian.txn.Attempt;
 import meridian.txn.CallbackResult;
 import meridian.txn.Entry;
 import meridian.txn.InvalidRequest;
+import meridian.txn.Projection;
+import meridian.txn.Reading;
 import meridian.txn.Scan;
+import meridian.txn.Stretch;
 
 /// The read operations of a transaction. A body passed to [Database#read] is limited to these.
 ///
@@ -65,17 +68,11 @@ public abstract sealed class ReadTransaction permits Transaction {
   public Optional<Lifetime> lifetime(Key key) {
     Optional<Entry> found = getEntry(key);
     driver.runInSession(session -> attempt.refuseLifetimesOfLearner());
-    return found.map(entry -> withLifetime(entry).lifetime());
+    return found.map(_ -> lifetimeOfRead(key));
   }
 
-  EntryWithLifetime withLifetime(Entry read) {
-    return withLifetimes(List.of(read)).getFirst();
-  }
-
-  List<EntryWithLifetime> withLifetimes(List<Entry> entries) {
-    return driver.query(
-        session ->
-            Loops.map(entries, read -> new EntryWithLifetime(read, attempt.lifetime(read.key()))));
+  Lifetime lifetimeOfRead(Key key) {
+    return driver.query(session -> attempt.lifetime(key));
   }
 
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are
@@ -97,8 +94,53 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// Returns a scan of the entries in a range, in key order. Nothing is read until the rows are
   /// requested.
   public RangeScan scan(KeyRange range) {
-    return new RangeScan(
-        range, this::rows, (keys, limit, reverse, onProgress) -> pages(keys, limit, reverse));
+    return new RangeScan(range, new Source());
+  }
+
+  private final class Source implements ScanSource {
+    @Override
+    public List<Entry> rows(Reading.Range range) {
+      return ReadTransaction.this.rows(range.keys(), range.limit(), range.reverse());
+    }
+
+    @Override
+    public Supplier<Optional<Stretch>> stretches(Reading.Range range, boolean isOrdered) {
+      return new Supplier<>() {
+        private Optional<Reading.Range> left = Optional.of(range);
+
+        @Override
+        public Optional<Stretch> get() {
+          Optional<Stretch> next = left.map(ReadTransaction.this::stretch);
+          left = next.flatMap(found -> found.continuation(left.orElseThrow()));
+          return next;
+        }
+      };
+    }
+
+    @Override
+    public Supplier<List<Entry>> pages(
+        Reading.Range range, boolean isOrdered, Runnable onProgress) {
+      return range.projection() == Projection.Plain.ROWS
+          ? ReadTransaction.this.pages(range.keys(), range.limit(), range.reverse())
+          : ScanSource.super.pages(range, isOrdered, onProgress);
+    }
+  }
+
+  /// Reads the start of a range with one request. With a recorder it reads whole rows, because a
+  /// checker must know them.
+  Stretch stretch(Reading.Range range) {
+    if (!isRecorded() || range.projection() == Projection.Plain.SIZES) {
+      return driver.await(then -> attempt.stretch(range, then));
+    }
+    Page page = firstPage(range.keys(), range.limit(), range.reverse());
+    List<Reading.Row> rows = driver.query(_ -> Loops.map(page.rows(), this::rowOf));
+    return Stretch.of(range, rows, page.rest());
+  }
+
+  private Reading.Row rowOf(Entry entry) {
+    Timestamp version = entry.version().orElse(Timestamp.ZERO);
+    Lifetime lifetime = attempt.buffer().lifetime(entry.key());
+    return new Reading.Row(entry.key(), entry.value(), version, lifetime);
   }
 
   /// Internal: returns the timestamp of the snapshot that this transaction reads, if it reads one.
@@ -179,7 +221,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// Returns the rows of one server response. The page may be empty if the range starts with
   /// deleted keys.
   ///
-  /// @param limit the maximum number of rows, at least 1
+  /// @param limit the maximum number of rows, or 0 for as many as the response has
   Page firstPage(KeyRange range, int limit, boolean reverse) {
     Scan scan = start(range, limit, reverse);
     List<Entry> rows = driver.await(then -> attempt.step(scan, then));

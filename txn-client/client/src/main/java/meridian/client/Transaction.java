@@ -229,10 +229,14 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     return attempt().buffer().approximateSizeBytes();
   }
 
-  /// Adds to a counter without reading it. With a recorder the counter is read anyway, because a
-  /// checker must know the written value.
-  void addBlind(Key key, long delta) {
-    if (isRecorded()) {
+  /// Adds `delta` to a counter without reading it, so that concurrent increments do not conflict at
+  /// the serializable levels. An absent key counts as 0. A later read of the key in this
+  /// transaction shows the sum, and can conflict like any read.
+  ///
+  /// @throws PermanentException here or at the commit, if the current value is not a 64-bit decimal
+  ///   integer or the sum overflows
+  public void increment(Key key, long delta) {
+    if (isRecorded()) { // A checker must know the written value.
       add(key, delta);
     } else {
       requireWritable(key);

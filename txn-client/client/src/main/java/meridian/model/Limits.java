@@ -41,6 +41,9 @@ public final class Limits {
   /// The maximum number of rows in one page of a scan.
   public static final int PAGE_ROWS_MAX = 1_000;
 
+  /// The maximum number of rows in one page of a scan that asks for more than [#PAGE_ROWS_MAX].
+  public static final int STREAMED_PAGE_ROWS_MAX = 10_000;
+
   /// The approximate maximum size of the keys and values in one page of a scan, in bytes. A page
   /// can always hold one row.
   public static final int PAGE_BYTES_MAX = 512 * 1024;

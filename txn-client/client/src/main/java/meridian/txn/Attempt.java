@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -11,6 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
+import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
@@ -207,8 +209,10 @@ public final class Attempt {
 
   /// Makes the running statement start again without its reads, if it can and if they include all
   /// the changed intervals. Returns whether it has done so.
-  boolean discardStatementReads(List<KeyRange> changed) {
-    return statement.isPresent() && statement.get().discardReads(changed);
+  ///
+  /// @param changedTally the index of the first tallied read that has changed
+  boolean discardStatementReads(List<KeyRange> changed, OptionalInt changedTally) {
+    return statement.isPresent() && statement.get().discardReads(changed, changedTally);
   }
 
   /// Whether the attempt sees the latest versions of the keys that it locks, if it can.
@@ -282,7 +286,7 @@ public final class Attempt {
       Consumer<Reading.Page> sink,
       Runnable whenDone,
       Consumer<RuntimeException> whenFailed) {
-    var fetch = new Fetch(ranges, whenDone, whenFailed);
+    var fetch = new Fetch(ranges, Optional.empty(), whenDone, whenFailed);
     fetch.redirect(asOf);
     fetch.sink = Optional.of(sink);
     return fetch;
@@ -357,6 +361,22 @@ public final class Attempt {
         () -> scan.advance().filter(missing -> scan.left().equals(before)).stream().toList(),
         scan::take,
         then);
+  }
+
+  /// Reads the start of a range with at most one request, and keeps none of its rows.
+  public void stretch(Reading.Range range, Consumer<CallbackResult<Stretch>> then) {
+    requireRunning();
+    var _ = buffer.scan(range.keys(), range.limit(), range.reverse()); // rejects invalid ones
+    Invariant.check(
+        range.projection() != Projection.Plain.ROWS || buffer.isReadOnly(),
+        "a stretch of rows would miss the transaction's writes");
+    var reader = new StretchReader(buffer, range);
+    Consumer<Reading.Page> taker =
+        page -> {
+          shards.add(page.shard());
+          reader.take(page);
+        };
+    fetchMissing(reader::missing, Optional.of(taker), reader::result, then);
   }
 
   /// Fetches the missing rows of several scans, in one round trip if limits allow.
@@ -538,30 +558,47 @@ public final class Attempt {
     }
   }
 
-  /// Fetches missing ranges until none is left, and then passes the result to `then`.
   private <T> void fetchMissing(
       Supplier<List<Reading.Range>> missing, Supplier<T> found, Consumer<CallbackResult<T>> then) {
+    fetchMissing(missing, Optional.empty(), found, then);
+  }
+
+  /// Fetches missing ranges until none is left, and then passes the result to `then`.
+  ///
+  /// @param taker gets the pages, instead of the buffer
+  private <T> void fetchMissing(
+      Supplier<List<Reading.Range>> missing,
+      Optional<Consumer<Reading.Page>> taker,
+      Supplier<T> found,
+      Consumer<CallbackResult<T>> then) {
     CallbackResult<T> answer;
     if (isOver) {
       then.accept(failed(new InvalidRequest(TOO_LATE)));
       return;
     }
     try {
-      List<Reading.Range> ranges = missingAfterPrefetch(missing);
+      List<Reading.Range> ranges =
+          taker.isPresent() ? missing.get() : missingAfterPrefetch(missing);
       boolean isUndated = mode == Reading.Mode.NOW && reads == 0 && !fetching.isEmpty();
       if (!ranges.isEmpty() && doom.isEmpty() && (isUndated || run.isClaiming())) {
-        deferredReads.add(() -> fetchMissing(missing, found, then));
+        deferredReads.add(() -> fetchMissing(missing, taker, found, then));
         return;
       }
       if (!ranges.isEmpty() && doom.isEmpty() && current.isPresent()) {
         startAtCurrent(
-            ranges, () -> fetchMissing(missing, found, then), why -> then.accept(failed(why)));
+            ranges,
+            taker,
+            () -> fetchMissing(missing, taker, found, then),
+            why -> then.accept(failed(why)));
         return;
       }
       if (!ranges.isEmpty() && doom.isEmpty()) {
         start(
             new Fetch(
-                ranges, () -> fetchMissing(missing, found, then), why -> then.accept(failed(why))),
+                ranges,
+                taker,
+                () -> fetchMissing(missing, taker, found, then),
+                why -> then.accept(failed(why))),
             ranges);
         return;
       }
@@ -588,7 +625,10 @@ public final class Attempt {
   /// Reads ranges at the current snapshot. A snapshot read cannot carry a claim, so that goes ahead
   /// in a request of its own, whose answer tells whether the snapshot must advance.
   private void startAtCurrent(
-      List<Reading.Range> ranges, Runnable whenDone, Consumer<RuntimeException> whenFailed) {
+      List<Reading.Range> ranges,
+      Optional<Consumer<Reading.Page>> taker,
+      Runnable whenDone,
+      Consumer<RuntimeException> whenFailed) {
     CurrentSnapshot snapshot = current.orElseThrow();
     Runnable read =
         () ->
@@ -597,7 +637,7 @@ public final class Attempt {
                 () ->
                     afterClaim(
                         () ->
-                            new Fetch(ranges, whenDone, whenFailed)
+                            new Fetch(ranges, taker, whenDone, whenFailed)
                                 .start(Optional.empty(), Long.MAX_VALUE),
                         whenFailed),
                 whenFailed);
@@ -670,6 +710,10 @@ public final class Attempt {
     private Optional<Timestamp> redirection = Optional.empty();
 
     private Optional<Consumer<Reading.Page>> sink = Optional.empty();
+
+    /// Gets the pages of a read that the commit validates, but whose rows are not kept.
+    private final Optional<Consumer<Reading.Page>> taker;
+
     private Optional<ClaimingRequest> claiming = Optional.empty();
     private Optional<Turns.Wait> lastWait = Optional.empty();
     private Timestamp revealed = Timestamp.ZERO;
@@ -680,7 +724,12 @@ public final class Attempt {
     /// The number of retries because the replica lacked this session's recent writes.
     private int catchingUp;
 
-    Fetch(List<Reading.Range> missing, Runnable whenDone, Consumer<RuntimeException> whenFailed) {
+    Fetch(
+        List<Reading.Range> missing,
+        Optional<Consumer<Reading.Page>> taker,
+        Runnable whenDone,
+        Consumer<RuntimeException> whenFailed) {
+      this.taker = taker;
       this.missing = Math.min(missing.size(), Limits.PAGE_ROWS_MAX);
       this.ranges.addAll(missing.subList(0, this.missing));
       this.ranges.addAll(expected.takeRangesBeside(missing));
@@ -816,7 +865,7 @@ public final class Attempt {
       statement.ifPresent(running -> running.saw(done.revealed()));
       try {
         int known = buffer.coverage().size();
-        pages(done, 0, missing).forEach(sink.orElse(Attempt.this::learn));
+        pages(done, 0, missing).forEach(sink.or(() -> taker).orElse(Attempt.this::learn));
         if (done.strong()) {
           askedBy.ifPresent(asker -> asker.sawStrictly(buffer.coverage().since(known)));
         }
@@ -896,7 +945,7 @@ public final class Attempt {
       }
       try {
         run.budget().hold(total);
-        heldBytes = total;
+        heldBytes = taker.isPresent() ? heldBytes : total;
         return true;
       } catch (InvalidRequest exhausted) {
         fail(exhausted);

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -80,7 +81,8 @@ final class CurrentSnapshot {
     needsCeiling |=
         isStrict()
             && read.coverage().size() <= Limits.PAGE_ROWS_MAX
-            && read.bytesRead() <= Limits.PAGE_BYTES_MAX;
+            && read.bytesRead() <= Limits.PAGE_BYTES_MAX
+            && Loops.sum(read.tallied(), one -> 1 + one.tally().rows()) <= Limits.PAGE_ROWS_MAX;
   }
 
   /// Makes later reads include the commits that have been acknowledged by now.
@@ -287,18 +289,25 @@ final class CurrentSnapshot {
                 .read(
                     Loops.map(read.since(0), TxnReadSet.ReadInterval::range),
                     Optional.empty(),
-                    later -> then.accept(adopt(to, later.orElseThrow())),
+                    later ->
+                        new Recount(
+                                attempt,
+                                to,
+                                changed -> then.accept(adopt(to, later.orElseThrow(), changed)),
+                                step::fail)
+                            .proceed(),
                     step::fail),
         step::fail);
   }
 
-  private boolean adopt(Timestamp to, TxnReadSet later) {
+  private boolean adopt(Timestamp to, TxnReadSet later, OptionalInt changedTally) {
     List<KeyRange> changed =
         attempt.buffer().coverage().since(0).stream()
             .filter(read -> later.differsFrom(read.page(KeyRange.ALL)))
             .map(TxnReadSet.ReadInterval::range)
             .toList();
-    if (!changed.isEmpty() && !attempt.discardStatementReads(changed)) {
+    boolean hasChanged = !changed.isEmpty() || changedTally.isPresent();
+    if (hasChanged && !attempt.discardStatementReads(changed, changedTally)) {
       isFixed = true;
       return false;
     }

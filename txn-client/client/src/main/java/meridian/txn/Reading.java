@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
+import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
@@ -35,11 +36,51 @@ public final class Reading {
 
   /// Asks for the keys of a range, up to a limit of rows (0: as many as a page holds), from its
   /// start or in reverse from its end. A point read is the range of one key.
-  public record Range(KeyRange keys, int limit, boolean reverse) {
+  public record Range(KeyRange keys, int limit, boolean reverse, Projection projection) {
+    public Range(KeyRange keys, int limit, boolean reverse) {
+      this(keys, limit, reverse, Projection.Plain.ROWS);
+    }
+
     public static Range point(Key key) {
       return new Range(KeyRange.point(key), 1, false);
     }
+
+    /// Asks for the sizes within a range. The limit bounds the pieces of one reply.
+    public static Range sizesOf(KeyRange keys) {
+      return new Range(keys, Limits.PAGE_ROWS_MAX, false, Projection.Plain.SIZES);
+    }
+
+    /// Returns the same kind of read for other keys.
+    public Range with(KeyRange otherKeys, int otherLimit) {
+      return new Range(otherKeys, otherLimit, reverse, projection);
+    }
+
+    /// Returns the keys that the read reaches after some others.
+    public KeyRange after(KeyRange others) {
+      return reverse ? below(others) : above(others);
+    }
+
+    /// Returns the keys that the read reaches before some others.
+    public KeyRange before(KeyRange others) {
+      return reverse ? above(others) : below(others);
+    }
+
+    /// Returns the keys that have been read if `rest` remains.
+    public KeyRange upTo(KeyRange rest) {
+      return rest.isEmpty() ? keys : before(rest);
+    }
+
+    private KeyRange below(KeyRange others) {
+      return keys.intersect(KeyRange.of(Key.EMPTY, others.start()));
+    }
+
+    private KeyRange above(KeyRange others) {
+      return others.end().map(end -> keys.intersect(KeyRange.from(end))).orElse(KeyRange.NONE);
+    }
   }
+
+  /// What a page has instead of rows, if its [Projection] asks for that.
+  public sealed interface Summary permits Tally, RangeSizes {}
 
   /// A key with its value, commit timestamp and lifetime.
   public record Row(Key key, Value value, Timestamp version, Lifetime lifetime) {
@@ -63,9 +104,25 @@ public final class Reading {
       long slot,
       KeyRange covered,
       List<Row> rows,
-      Optional<KeyRange> rest) {
+      Optional<KeyRange> rest,
+      Optional<Summary> summary) {
     public Page {
       rows = List.copyOf(rows);
+    }
+
+    public Page(
+        ShardId shard,
+        int generation,
+        long slot,
+        KeyRange covered,
+        List<Row> rows,
+        Optional<KeyRange> rest) {
+      this(shard, generation, slot, covered, rows, rest, Optional.empty());
+    }
+
+    /// Returns the estimated pieces that the page has instead of rows.
+    public List<RangeSizes.Piece> pieces() {
+      return summary.orElse(null) instanceof RangeSizes sizes ? sizes.pieces() : List.of();
     }
 
     /// An estimate of the memory that the rows occupy.

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -33,6 +34,7 @@ public final class StatementReads {
   private final int marksBefore;
 
   private final int gapChecksBefore;
+  private final int talliedBefore;
   private final FreshReads fresh;
   private boolean isStrict;
 
@@ -68,6 +70,7 @@ public final class StatementReads {
     this.start = attempt.buffer().coverage().size();
     this.marksBefore = attempt.marks().size();
     this.gapChecksBefore = attempt.buffer().gapChecks().size();
+    this.talliedBefore = attempt.buffer().tallied().size();
     this.fresh = new FreshReads(attempt, run);
     run.turns().busy().clear();
   }
@@ -105,7 +108,13 @@ public final class StatementReads {
   }
 
   /// See [Attempt#discardStatementReads].
-  boolean discardReads(List<KeyRange> changed) {
+  boolean discardReads(List<KeyRange> changed, OptionalInt changedTally) {
+    List<TalliedRead> tallied = attempt.buffer().tallied();
+    boolean repeatsTallied =
+        tallied.stream().skip(talliedBefore).map(TalliedRead::range).allMatch(repeatable);
+    if (changedTally.isPresent() && (changedTally.getAsInt() < talliedBefore || !repeatsTallied)) {
+      return false;
+    }
     Set<Key> ownStarts =
         attempt.buffer().coverage().since(start).stream()
             .map(TxnReadSet.ReadInterval::range)
@@ -363,6 +372,12 @@ public final class StatementReads {
   /// @param checked the keys whose existence or absence the commit must still confirm
   public void forget(
       Predicate<KeyRange> selected, Collection<KeyRange> kept, Collection<Key> checked) {
+    List<TalliedRead> tallied = attempt.buffer().tallied().stream().skip(talliedBefore).toList();
+    attempt.buffer().forgetTallied(talliedBefore);
+    tallied.stream()
+        .filter(
+            read -> !selected.test(read.range()) || kept.stream().anyMatch(read.range()::overlaps))
+        .forEach(attempt.buffer()::learn);
     TxnReadSet own = attempt.forgetReads(start);
     own.pages(KeyRange.ALL).stream()
         .filter(page -> !selected.test(page.covered()))

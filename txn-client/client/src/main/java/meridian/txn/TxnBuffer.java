@@ -50,6 +50,9 @@ public final class TxnBuffer {
 
   private final List<GapCheck> gapChecks = new ArrayList<>();
 
+  /// The reads whose rows were not kept, oldest first.
+  private final List<TalliedRead> tallied = new ArrayList<>();
+
   /// The latest write of each key.
   private final NavigableMap<Key, Write> writes = new TreeMap<>();
 
@@ -129,6 +132,33 @@ public final class TxnBuffer {
                   + " page by page outside of one")
               .formatted(bytesRead, Limits.TXN_READ_BYTES_MAX));
     }
+  }
+
+  /// Adds an interval to the read set, without its rows.
+  ///
+  /// @throws InvalidRequest if the transaction becomes too large
+  void learn(TalliedRead read) {
+    tallied.add(read);
+    bytesOfBounds += boundsBytes(read.range());
+    checkSizeLimits(0, 0);
+  }
+
+  /// Returns the reads whose rows were not kept, oldest first.
+  public List<TalliedRead> tallied() {
+    return Collections.unmodifiableList(tallied);
+  }
+
+  /// Removes all but the oldest `count` of the [#tallied] reads.
+  void forgetTallied(int count) {
+    while (tallied.size() > count) {
+      bytesOfBounds -= boundsBytes(tallied.removeLast().range());
+    }
+  }
+
+  /// Returns the latest write of each key of a range, which must not be empty.
+  NavigableMap<Key, Write> writesWithin(KeyRange range) {
+    NavigableMap<Key, Write> tail = writes.tailMap(range.start(), true);
+    return range.end().map(end -> tail.headMap(end, false)).orElse(tail);
   }
 
   /// Sets a value.
@@ -279,7 +309,8 @@ public final class TxnBuffer {
   /// Returns the read set for a commit, in key order.
   public List<ClientMessage.ShardRead> reads() {
     List<ClientMessage.ShardRead> reads = coverage.reads();
-    if (!existenceChecks.isEmpty() || !gapChecks.isEmpty()) {
+    if (!existenceChecks.isEmpty() || !gapChecks.isEmpty() || !tallied.isEmpty()) {
+      tallied.forEach(read -> reads.add(read.read()));
       gapChecks.forEach(check -> reads.add(readOf(check.page())));
       existenceChecks.forEach(
           (key, check) -> {
@@ -310,7 +341,10 @@ public final class TxnBuffer {
   }
 
   boolean hasReads() {
-    return coverage.size() > 0 || !existenceChecks.isEmpty() || !gapChecks.isEmpty();
+    return coverage.size() > 0
+        || !existenceChecks.isEmpty()
+        || !gapChecks.isEmpty()
+        || !tallied.isEmpty();
   }
 
   /// Whether the commit validates or writes a key, so that the key's shard takes part in it.
@@ -361,7 +395,9 @@ public final class TxnBuffer {
 
   /// Returns the ranges that a retry should prefetch, or none if they exceed one page.
   List<Reading.Range> toReadAgain() {
-    if (coverage.size() > Limits.PAGE_ROWS_MAX || bytesRead > Limits.PAGE_BYTES_MAX) {
+    if (coverage.size() > Limits.PAGE_ROWS_MAX
+        || bytesRead > Limits.PAGE_BYTES_MAX
+        || !tallied.isEmpty()) {
       return List.of();
     }
     return reads().stream()
@@ -510,6 +546,7 @@ public final class TxnBuffer {
     return (long) coverage.size()
         + existenceChecks.size()
         + gapChecks.size()
+        + tallied.size()
         + writes.size()
         + deleted.ranges().size();
   }

@@ -385,10 +385,15 @@ public final class ModelCodec {
     out.message(1, range.keys(), ModelCodec::range);
     out.number(2, range.limit());
     out.flag(3, range.reverse());
+    ProjectionCodec.projection(out, range.projection());
   }
 
   public static Reading.Range readRange(WireReader in) throws BadMessage {
-    return new Reading.Range(in.message(1, ModelCodec::range), in.smallNatural(2), in.flag(3));
+    return new Reading.Range(
+        in.message(1, ModelCodec::range),
+        in.smallNatural(2),
+        in.flag(3),
+        ProjectionCodec.projection(in));
   }
 
   public static void page(WireWriter out, Reading.Page page) {
@@ -398,6 +403,7 @@ public final class ModelCodec {
     out.message(4, page.covered(), ModelCodec::range);
     out.list(5, page.rows(), ModelCodec::row);
     out.optional(6, page.rest(), ModelCodec::range);
+    page.summary().ifPresent(summary -> ProjectionCodec.summary(out, summary));
   }
 
   public static Reading.Page page(WireReader in) throws BadMessage {
@@ -407,7 +413,8 @@ public final class ModelCodec {
         in.natural(3),
         in.message(4, ModelCodec::range),
         in.list(5, ModelCodec::row),
-        in.optional(6, ModelCodec::range));
+        in.optional(6, ModelCodec::range),
+        ProjectionCodec.summary(in));
   }
 
   private static void row(WireWriter out, Reading.Row row) {

@@ -36,7 +36,8 @@ public record EpochMark(long epochId, int bits) {
         page.slot(),
         page.covered(),
         page.rows(),
-        page.rest());
+        page.rest(),
+        page.summary());
   }
 
   /// Whether a read has this mark and the shard's generation.

@@ -42,7 +42,7 @@ final class InFlightRead {
     /// Returns the range and row limit of the next page.
     Reading.Range next(KeyRange within) {
       int limit = asked.limit() == 0 ? 0 : (int) (asked.limit() - rows);
-      return new Reading.Range(rest.orElseThrow().intersect(within), limit, asked.reverse());
+      return asked.with(rest.orElseThrow().intersect(within), limit);
     }
 
     boolean isDone() {
@@ -55,21 +55,9 @@ final class InFlightRead {
 
     void take(Reading.Page page) {
       pages.add(page);
-      rows += page.rows().size();
+      rows += page.rows().size() + page.pieces().size();
       full = page.rest().isPresent();
-      rest = asked.reverse() ? before(page.covered()) : after(page.covered());
-    }
-
-    private Optional<KeyRange> after(KeyRange covered) {
-      return covered
-          .end()
-          .map(end -> new KeyRange(end, asked.keys().end()))
-          .filter(r -> !r.isEmpty());
-    }
-
-    private Optional<KeyRange> before(KeyRange covered) {
-      return Optional.of(KeyRange.of(asked.keys().start(), covered.start()))
-          .filter(r -> !r.isEmpty());
+      rest = Optional.of(asked.after(page.covered())).filter(keys -> !keys.isEmpty());
     }
   }
 

@@ -33,6 +33,7 @@ import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
+import meridian.txn.Projection;
 import meridian.txn.Reading;
 
 /// Executes strictly serializable multi-shard reads in one round, as a read-only transaction whose
@@ -105,7 +106,7 @@ final class MultiShardStrictReads implements TwoPhaseCommit.Owner {
   }
 
   /// Returns the ranges to read from each shard if the request is eligible: strict, on several
-  /// shards, and without a row limit that they would have to share.
+  /// shards, for whole rows, and without a row limit that they would have to share.
   private Optional<NavigableMap<ShardId, List<KeyRange>>> questions(InFlightRead fetch) {
     ClientMessage.Read request = fetch.request;
     if (request.mode() != Reading.Mode.STRICT || request.at().isAfter(Timestamp.ZERO)) {
@@ -113,7 +114,8 @@ final class MultiShardStrictReads implements TwoPhaseCommit.Owner {
     }
     NavigableMap<ShardId, List<KeyRange>> questions = new TreeMap<>();
     for (Reading.Range range : request.ranges()) {
-      if (range.limit() > 0 && !range.keys().isPoint()) {
+      boolean isPartial = range.limit() > 0 || range.projection() != Projection.Plain.ROWS;
+      if (isPartial && !range.keys().isPoint()) {
         return Optional.empty();
       }
       for (ShardMap.Shard shard : router.map(fetch.client).overlapping(range.keys())) {

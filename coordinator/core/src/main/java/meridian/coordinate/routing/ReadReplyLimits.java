@@ -52,7 +52,8 @@ public final class ReadReplyLimits {
     for (Reading.Row row : page.rows()) {
       bytes += ROW_BYTES + row.key().size() + row.value().size() + row.lifetime().sizeBytes();
     }
-    return bytes;
+    bytes += page.summary().isPresent() ? PAGE_BYTES : 0;
+    return bytes + Loops.sum(page.pieces(), piece -> ROW_BYTES + piece.from().size());
   }
 
   private static long bytesOf(List<Reading.Range> asked) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -13,6 +14,8 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Write;
 import meridian.txn.Reading.Row;
+import meridian.txn.TalliedRead;
+import meridian.txn.Tally;
 import meridian.txn.TxnBuffer.Seen;
 
 /// Checks that each attempt gets the guarantees of its own isolation level, regardless of other
@@ -36,6 +39,7 @@ public final class IsolationOracle {
       Timestamp snapshot,
       Optional<Timestamp> ts,
       List<Seen> seen,
+      List<TalliedRead> tallied,
       List<Write> writes) {}
 
   private final VersionOracle versions;
@@ -79,7 +83,8 @@ public final class IsolationOracle {
   }
 
   private Optional<String> violation(Attempt attempt) {
-    if (attempt.seen().isEmpty() || losses.isAffected(attempt.txn())) {
+    if ((attempt.seen().isEmpty() && attempt.tallied().isEmpty())
+        || losses.isAffected(attempt.txn())) {
       return Optional.empty();
     }
     if (isSnapshot(attempt)) {
@@ -116,7 +121,23 @@ public final class IsolationOracle {
                 + held.values());
       }
     }
-    return Optional.empty();
+    return attempt.tallied().stream()
+        .flatMap(read -> differs(attempt, read, at).stream())
+        .findFirst();
+  }
+
+  /// A tally does not tell which rows differ, so one excused key excuses it.
+  private Optional<String> differs(Attempt attempt, TalliedRead read, Timestamp at) {
+    List<Row> held = List.copyOf(versions.asOf(read.range(), at).values());
+    boolean isExcused =
+        Stream.concat(
+                Stream.of(read.range().start()), versions.within(read.range()).keySet().stream())
+            .anyMatch(key -> isExcused(attempt, key, at));
+    return isExcused || read.tally().equals(Tally.of(held))
+        ? Optional.empty()
+        : Optional.of(
+            "%s of level %s tallied %s; as of %s there was %s"
+                .formatted(attempt.txn(), attempt.isolation(), read, at, held));
   }
 
   /// Reports a lost update: another write to a written key between the snapshot and the commit.

@@ -14,7 +14,9 @@ import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.txn.Attempt;
 import meridian.txn.CallbackResult;
 import meridian.txn.Entry;
+import meridian.txn.Reading;
 import meridian.txn.Scan;
+import meridian.txn.Stretch;
 
 /// One attempt of a workload's transaction, which records its reads and writes for the history.
 public final class RecordingTransaction {
@@ -149,6 +151,10 @@ public final class RecordingTransaction {
   /// themselves.
   void readUnrecorded(KeyRange range, Consumer<List<Entry>> then) {
     attempt.rows(attempt.scan(range, 0, false), answer -> whenOk(answer, then));
+  }
+
+  void stretchUnrecorded(Reading.Range range, Consumer<Stretch> then) {
+    attempt.stretch(range, answer -> whenOk(answer, then));
   }
 
   public void readAllUnrecorded(List<Key> keys, Consumer<List<Optional<Entry>>> then) {

@@ -13,12 +13,13 @@ import meridian.txn.Entry;
 ///
 /// Two tables span all shards. In the first, writers count rows and then insert one, and every scan
 /// is recorded in the history. In the second, each writer deletes one row and inserts another, so
-/// every scan must find the same count.
+/// every scan must find the same count. The transactions of [ListingWorkload] run beside them.
 final class ScanWorkload implements Workload {
   private static final int GROUPS = 3;
   private static final int ROWS = 12;
   private static final int LIMIT_MAX = 8;
 
+  private final ListingWorkload listings = new ListingWorkload();
   private long inserted;
 
   /// The last row number used in the second table. The initial rows have fixed numbers, so that
@@ -60,12 +61,13 @@ final class ScanWorkload implements Workload {
   @Override
   public Script next(SeededRandom chance) {
     int group = (int) chance.between(0, GROUPS - 1);
-    return switch ((int) chance.between(0, 4)) {
+    return switch ((int) chance.between(0, 7)) {
       case 0 -> insert(group, (int) chance.between(0, GROUPS - 1));
       case 1 -> move(group, chance.nextLong());
       case 2 -> countMoving();
       case 3 -> readSome(group, (int) chance.between(1, LIMIT_MAX), chance.flip());
-      default -> readAll();
+      case 4 -> readAll();
+      default -> listings.next(chance);
     };
   }
 
@@ -176,6 +178,6 @@ final class ScanWorkload implements Workload {
 
   @Override
   public Optional<String> violation() {
-    return complaint;
+    return complaint.or(listings::violation);
   }
 }

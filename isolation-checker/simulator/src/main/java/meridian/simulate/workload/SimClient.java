@@ -626,9 +626,10 @@ public final class SimClient implements Node {
                 attempt.snapshot(),
                 ts,
                 buffer.seen(),
+                buffer.tallied(),
                 buffer.writes()));
     floor = Timestamp.max(floor, ts.orElse(Timestamp.ZERO));
-    if (!buffer.seen().isEmpty()) {
+    if (!buffer.seen().isEmpty() || !buffer.tallied().isEmpty()) {
       floor = Timestamp.max(floor, attempt.snapshot());
     }
     boolean isStrict =

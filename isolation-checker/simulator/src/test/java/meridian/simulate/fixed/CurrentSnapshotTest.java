@@ -23,7 +23,10 @@ import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
 import meridian.txn.Entry;
 import meridian.txn.Moment;
+import meridian.txn.Projection;
+import meridian.txn.Reading;
 import meridian.txn.StatementReads;
+import meridian.txn.Stretch;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
@@ -141,6 +144,28 @@ class CurrentSnapshotTest {
     Attempt txn = begin(Moment.CURRENT);
     assertEquals("absent", get(txn, A));
     assertEquals("1", get(txn, Z));
+  }
+
+  private long count(Attempt txn, Key first, Key last) {
+    var range =
+        new Reading.Range(KeyRange.of(first, last.next()), 0, false, Projection.Plain.COUNT);
+    CallbackResult<Stretch> counted = await(then -> txn.stretch(range, then));
+    assertTrue(value(counted).isSummary());
+    return value(counted).tally().rows();
+  }
+
+  @Test
+  void aSnapshotAdvancesOnlyIfItsCountsAreTheSame() {
+    put(1, A);
+    Attempt unchanged = begin(Moment.CURRENT);
+    assertEquals(1, count(unchanged, A, B));
+    put(1, Z);
+    assertEquals("1", get(unchanged, Z));
+
+    Attempt changed = begin(Moment.CURRENT);
+    assertEquals(1, count(changed, A, B));
+    put(2, B, Z);
+    assertEquals(CONFLICT, get(changed, Z));
   }
 
   @Test

@@ -105,6 +105,7 @@ class RebuildLossesTest {
             new Timestamp(at),
             Optional.empty(),
             nothing,
+            List.of(),
             List.of()));
     return promises.violation().isEmpty();
   }

@@ -29,6 +29,9 @@ import meridian.txn.ClientMessage.Ended;
 import meridian.txn.ClientMessage.Execute;
 import meridian.txn.ClientMessage.RangeResult;
 import meridian.txn.ClientMessage.ShardRead;
+import meridian.txn.Projection;
+import meridian.txn.RangeSizes;
+import meridian.txn.Reading;
 import meridian.txn.Reading.Page;
 import meridian.txn.Reading.Range;
 import meridian.txn.Reading.Row;
@@ -43,6 +46,7 @@ public final class FakeStore {
   private final int pageRowsMax;
 
   private boolean countsDeletedKeys;
+  private boolean estimatesSizes;
 
   /// Every version of each key, the oldest first.
   private final NavigableMap<Key, List<Version>> versions = new TreeMap<>();
@@ -66,6 +70,12 @@ public final class FakeStore {
   /// Makes a page end after as many deleted keys as it may have rows, as a shard's does.
   public FakeStore countingDeletedKeys() {
     countsDeletedKeys = true;
+    return this;
+  }
+
+  /// Makes requests for sizes get a summary, instead of the rows that release 0.5.0 sends.
+  public FakeStore estimatingSizes() {
+    estimatesSizes = true;
     return this;
   }
 
@@ -130,6 +140,9 @@ public final class FakeStore {
 
   /// Reads a range as of a slot, a page per shard until one is full.
   public RangeResult read(Range range, long asOf) {
+    if (estimatesSizes && range.projection() == Projection.Plain.SIZES) {
+      return sizes(range.keys());
+    }
     var pages = new ArrayList<Page>();
     KeyRange left = range.keys();
     int wanted = range.limit() == 0 ? Integer.MAX_VALUE : range.limit();
@@ -144,6 +157,18 @@ public final class FakeStore {
       }
     }
     return new RangeResult(pages, left.isEmpty() ? Optional.empty() : Optional.of(left));
+  }
+
+  private RangeResult sizes(KeyRange keys) {
+    var pieces = new ArrayList<RangeSizes.Piece>();
+    for (Key key : within(keys).keySet()) {
+      value(key).ifPresent(value -> pieces.add(RangeSizes.Piece.ofRow(key, value.size())));
+    }
+    // So few pieces make the client divide them again.
+    Optional<Reading.Summary> sizes = Optional.of(new RangeSizes(pieces).inPieces(4));
+    ShardId shard = map.owner(keys.start()).id();
+    var page = new Page(shard, 1, slot, keys, List.of(), Optional.empty(), sizes);
+    return new RangeResult(List.of(page), Optional.empty());
   }
 
   /// When a range was last changed as of a slot, deletions included.
