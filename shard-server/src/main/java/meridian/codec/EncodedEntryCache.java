@@ -13,9 +13,9 @@ final class EncodedEntryCache {
 
   /// The number of buckets, a power of two. With the maximum entry size, it limits the cache to 8
   /// MiB.
-  private static final int BUCKETS = 2_048;
+  private static final int BUCKETS = 512;
 
-  static final int SIZE_KEPT_MAX = 4 * 1_024;
+  static final int SIZE_KEPT_MAX = 16 * 1_024;
 
   private final @Nullable Encoded[] buckets = new Encoded[BUCKETS];
 

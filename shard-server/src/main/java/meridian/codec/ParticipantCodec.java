@@ -120,6 +120,7 @@ final class ParticipantCodec {
     out.flag(7, request.witnessed());
     out.optional(8, request.claim(), TurnCodec::claim);
     out.flag(9, request.needsProof());
+    out.flag(20, request.isGroup());
   }
 
   private static ReadRequest readRequest(WireReader in) throws BadMessage {
@@ -132,7 +133,8 @@ final class ParticipantCodec {
         ts(in, 6),
         in.flag(7),
         in.optional(8, TurnCodec::claim),
-        in.flag(9));
+        in.flag(9),
+        in.flag(20));
   }
 
   private static void renewTurns(WireWriter out, ParticipantMessage.RenewTurns renew) {

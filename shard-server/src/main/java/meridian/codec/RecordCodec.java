@@ -20,6 +20,7 @@ import meridian.entry.LeaderlessVote;
 import meridian.entry.LogEntry;
 import meridian.entry.Parcel;
 import meridian.entry.Tentative;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.storage.ShardMetadata;
@@ -172,6 +173,9 @@ public final class RecordCodec {
       case Command.Prepare prepare -> out.message(2, prepare, RecordCodec::prepare);
       case Command.Fence fence -> out.message(3, fence, RecordCodec::fence);
       case Command.Decide decide -> out.message(4, decide, RecordCodec::decide);
+      case Command.CommitBatch batch
+          when Loops.any(batch.members(), member -> !Command.CommitBatch.isPlainCommit(member)) ->
+          out.message(40, batch, RecordCodec::commitGroup);
       case Command.CommitBatch batch -> out.message(26, batch, RecordCodec::commitBatch);
       case Command.OnePhase onePhase -> out.message(5, onePhase, RecordCodec::onePhase);
       case Command.ClosedTimestamp limit -> out.fixedAlways(6, limit.limit().packed());
@@ -209,6 +213,7 @@ public final class RecordCodec {
       case 24 -> new Command.Attach(LedgerCodec.read(in, 24, Parcel::read));
       case 25 -> new Command.Trim(in.message(25, ModelCodec::range));
       case 26 -> in.message(26, RecordCodec::commitBatch);
+      case 40 -> in.message(40, RecordCodec::commitGroup);
       default -> throw unknownCase(in);
     };
   }
@@ -271,13 +276,34 @@ public final class RecordCodec {
   }
 
   private static void commitBatch(WireWriter out, Command.CommitBatch batch) {
-    out.list(1, batch.commits(), RecordCodec::decide);
+    out.list(1, batch.members(), (to, member) -> decide(to, (Command.Decide) member));
   }
 
   private static Command.CommitBatch commitBatch(WireReader in) throws BadMessage {
-    List<Command.Decide> commits = in.list(1, RecordCodec::decide);
+    return batchOf(in.<Command.OfTxn>list(1, RecordCodec::decide));
+  }
+
+  private static void commitGroup(WireWriter out, Command.CommitBatch batch) {
+    out.list(1, batch.members(), RecordCodec::command);
+  }
+
+  private static Command.CommitBatch commitGroup(WireReader in) throws BadMessage {
+    return batchOf(in.list(1, RecordCodec::member));
+  }
+
+  private static Command.OfTxn member(WireReader in) throws BadMessage {
+    return switch (in.field()) {
+      case 2 -> in.message(2, RecordCodec::prepare);
+      case 3 -> in.message(3, RecordCodec::fence);
+      case 4 -> in.message(4, RecordCodec::decide);
+      case 5 -> in.message(5, RecordCodec::onePhase);
+      default -> throw unknownCase(in);
+    };
+  }
+
+  private static Command.CommitBatch batchOf(List<Command.OfTxn> members) throws BadMessage {
     try {
-      return new Command.CommitBatch(commits);
+      return new Command.CommitBatch(members);
     } catch (IllegalArgumentException invalid) {
       throw new BadMessage(String.valueOf(invalid.getMessage()));
     }

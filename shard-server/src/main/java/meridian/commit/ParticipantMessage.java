@@ -118,6 +118,8 @@ public sealed interface ParticipantMessage extends Message {
   /// @param witnessed for strict reads: whether the coordinator itself asks the followers if they
   ///   have promised a later ballot, so that the leader need not confirm its leadership
   /// @param needsProof for a request of the ceiling: whether only a proven one will do (rule S24)
+  /// @param isGroup whether each range is a separate read of one key. Several replies may then
+  ///   answer the request, each for some of its keys (rule S30)
   record ReadRequest(
       ShardId shard,
       int generation,
@@ -127,10 +129,37 @@ public sealed interface ParticipantMessage extends Message {
       Timestamp at,
       boolean witnessed,
       Optional<Turns.Claim> claim,
-      boolean needsProof)
+      boolean needsProof,
+      boolean isGroup)
       implements ParticipantMessage {
     public ReadRequest {
       ranges = List.copyOf(ranges);
+    }
+
+    /// Creates the request of one read.
+    public ReadRequest(
+        ShardId shard,
+        int generation,
+        long id,
+        List<Reading.Range> ranges,
+        Reading.Mode mode,
+        Timestamp at,
+        boolean witnessed,
+        Optional<Turns.Claim> claim,
+        boolean needsProof) {
+      this(shard, generation, id, ranges, mode, at, witnessed, claim, needsProof, false);
+    }
+
+    /// Returns a request for the newest versions of single keys, each of which is read by itself.
+    public static ReadRequest ofGroup(
+        ShardId shard, int generation, long id, List<Reading.Range> keys, Reading.Mode mode) {
+      return new ReadRequest(
+          shard, generation, id, keys, mode, Timestamp.ZERO, false, Optional.empty(), false, true);
+    }
+
+    /// Returns this group with only some of its keys.
+    public ReadRequest withKeys(List<Reading.Range> keys) {
+      return ofGroup(shard, generation, id, keys, mode);
     }
 
     /// Creates a request that needs no proof of a ceiling.

@@ -287,18 +287,27 @@ public sealed interface Command {
   /// makes the writes visible (rule G1).
   record Decide(TxnId txn, Decision decision) implements OfTxn {}
 
-  /// Several commits in one slot (rule G7). Apart from the slot, it means the same as its members
-  /// in this order, so most code sees only those: see [LogEntry#unbatched].
-  record CommitBatch(List<Decide> commits) implements Command {
+  /// A group: the votes and decisions of several transactions in one slot (rule G7). Apart from the
+  /// slot, it means the same as its members in this order, so most code sees only those: see
+  /// [LogEntry#unbatched].
+  record CommitBatch(List<OfTxn> members) implements Command {
     public CommitBatch {
-      commits = List.copyOf(commits);
-      if (commits.size() < 2 || Loops.any(commits, one -> !mayContain(one.decision()))) {
-        throw new IllegalArgumentException("a batch needs two or more commits without programs");
+      members = List.copyOf(members);
+      if (members.size() < 2 || Loops.any(members, member -> !mayContain(member))) {
+        throw new IllegalArgumentException("a batch needs two or more votes or decisions");
       }
     }
 
-    public static boolean mayContain(Decision decision) {
-      return decision instanceof Decision.Commit commit
+    public static boolean mayContain(Command command) {
+      return command instanceof Prepare
+          || command instanceof OnePhase
+          || command instanceof Fence
+          || command instanceof Decide;
+    }
+
+    /// Whether a command is the only kind of member that cluster version 5 allows.
+    public static boolean isPlainCommit(Command command) {
+      return command instanceof Decide(TxnId _, Decision.Commit commit)
           && commit.inputs().isEmpty()
           && commit.end().isEmpty();
     }

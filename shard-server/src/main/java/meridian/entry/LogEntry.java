@@ -15,14 +15,18 @@ public record LogEntry(long slot, Ballot origin, Command command) {
   /// Returns the members of a [Command.CommitBatch] as entries of this slot, or else this entry.
   public List<LogEntry> unbatched() {
     return command instanceof Command.CommitBatch batch
-        ? Loops.map(batch.commits(), commit -> new LogEntry(slot, origin, commit))
+        ? Loops.map(batch.members(), member -> new LogEntry(slot, origin, member))
         : List.of(this);
   }
 
   /// About how many bytes the entry takes, for batching.
   public long sizeBytes() {
+    return sizeBytes(command);
+  }
+
+  private static long sizeBytes(Command command) {
     if (command instanceof Command.CommitBatch batch) {
-      return (long) OVERHEAD_BYTES * batch.commits().size();
+      return Loops.sum(batch.members(), LogEntry::sizeBytes);
     }
     if (command instanceof Command.Yes yes) {
       return OVERHEAD_BYTES
@@ -40,13 +44,18 @@ public record LogEntry(long slot, Ballot origin, Command command) {
 
   /// Estimates how many shard ids the entry contains. [#sizeBytes] does not count them.
   public long shardsNamed() {
+    return shardsNamed(command);
+  }
+
+  private static long shardsNamed(Command command) {
     return switch (command) {
       case Command.Yes yes ->
           yes.part().participants().size()
               + Loops.sum(yes.part().programs(), one -> one.participants().size());
       case Command.Fence fence -> fence.participants().size();
       case Command.Collect collect -> collect.resolved().size();
-      case Command.Decide _, Command.CommitBatch _, Command.OfGroup _ -> 0;
+      case Command.CommitBatch batch -> Loops.sum(batch.members(), LogEntry::shardsNamed);
+      case Command.Decide _, Command.OfGroup _ -> 0;
     };
   }
 }

@@ -37,9 +37,9 @@ import meridian.participant.read.ReadHandler;
 import meridian.participant.recovery.FastPathRecovery;
 import meridian.participant.recovery.TxnRecovery;
 import meridian.participant.turn.RecentRenewals;
-import meridian.participant.vote.DecisionBatcher;
 import meridian.participant.vote.DecisionHandler;
 import meridian.participant.vote.Elector;
+import meridian.participant.vote.HeldRequests;
 import meridian.participant.vote.StatusReplies;
 import meridian.participant.vote.TentativeVotes;
 import meridian.participant.vote.TxnLookup;
@@ -84,10 +84,13 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   private final TxnLookup lookup;
   private final VoteRequestHandler requests;
   private final DecisionHandler decisions;
-  private final DecisionBatcher batcher;
+  private final HeldRequests held;
   private final RandomGenerator random;
 
   private long housekeptMicros;
+
+  /// Damage that a held message has met, until [#takeDamage] reports it.
+  private Optional<CorruptRecord> damage = Optional.empty();
 
   /// Creates the participant of one replica, initially as a follower.
   ///
@@ -108,8 +111,8 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     this.reads = new ReadHandler(shard, settings, group, shardState, leadership);
     this.lookup = new TxnLookup(group, shardState, leadership);
     var statuses = new StatusReplies(group, shardState, leadership);
-    this.batcher = new DecisionBatcher(group, leadership);
-    this.decisions = new DecisionHandler(shard, shardState, leadership, statuses, batcher);
+    this.held = new HeldRequests(group, leadership);
+    this.decisions = new DecisionHandler(shard, shardState, leadership, statuses);
     this.elector = new Elector(shard, settings, group, shardState, lookup, tentatives, outbox);
     this.requests =
         new VoteRequestHandler(
@@ -176,9 +179,23 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
       ShardMap.Shard owned,
       Now now,
       Effects out) {
-    if (batcher.mustPrecede(message)) {
-      logHeldDecisions(now, out);
+    if (held.hold(message, from)) {
+      return;
     }
+    if (held.mustPrecede(message)) {
+      handleHeld(clock, now, out);
+    }
+    handle(message, from, sentAt, clock, owned, now, out);
+  }
+
+  private void handle(
+      ParticipantMessage message,
+      NodeId from,
+      Timestamp sentAt,
+      Timestamp clock,
+      ShardMap.Shard owned,
+      Now now,
+      Effects out) {
     requests.owned(owned);
     if (leaderless.defers(message, from, out)) {
       return;
@@ -264,25 +281,29 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   @Override
   public void resume(ParticipantMessage request, NodeId from, Now now, Effects out) {
-    on(
-        request,
-        from,
-        Timestamp.ZERO,
-        Timestamp.ofMicros(now.wallMicros()),
-        group.shard(),
-        now,
-        out);
-    logHeldDecisions(now, out); // This turn's `finish` may have passed.
+    Timestamp clock = Timestamp.ofMicros(now.wallMicros());
+    handleHeld(clock, now, out);
+    handle(request, from, Timestamp.ZERO, clock, group.shard(), now, out);
   }
 
-  private void logHeldDecisions(Now now, Effects out) {
-    for (DecisionBatcher.Held left : batcher.log(out)) {
-      try {
-        resume(left.message(), left.from(), now, out);
-      } catch (CorruptRecord damaged) {
-        // `finish` must not fail. The coordinator repeats its decision, which reports the damage.
-      }
+  /// Handles the held messages, and the waiters that they unblock, as one group (rule G7).
+  private void handleHeld(Timestamp clock, Now now, Effects out) {
+    if (held.isEmpty()) {
+      return;
     }
+    ShardMap.Shard owned = group.shard();
+    Runnable steps =
+        () -> {
+          for (HeldRequests.Held one : held.take()) {
+            try {
+              handle(one.message(), one.from(), Timestamp.ZERO, clock, owned, now, out);
+            } catch (CorruptRecord damaged) {
+              damage = Optional.of(damaged); // It must fail neither `finish` nor another member.
+            }
+          }
+          leadership.active().ifPresent(leading -> wake(leading, clock, out));
+        };
+    leadership.active().ifPresentOrElse(leading -> leading.inGroup(steps, out), steps);
   }
 
   /// Returns whether this replica leads a rebuilt shard that must not serve yet, since it may have
@@ -322,9 +343,15 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   /// Called when this replica has accepted an entry in a ballot. If the entry is a vote, it is
   /// reported to its coordinator once it is durable (rule C5).
   public void accepted(Ballot ballot, LogEntry entry, Effects out) {
+    for (LogEntry member : entry.unbatched()) {
+      acceptedMember(ballot, member, out);
+    }
+  }
+
+  private void acceptedMember(Ballot ballot, LogEntry entry, Effects out) {
     lookup.appended(entry);
     leaderless.accepted(entry);
-    entry.unbatched().forEach(member -> watchCloser.appended(member.command()));
+    watchCloser.appended(entry.command());
     Optional<CoordinatorMessage.Vote> vote = Votes.of(entry);
     if (vote.isPresent()) {
       elector.drop(vote.get().txn(), out);
@@ -415,7 +442,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     List<Optional<TxnPart>> settled =
         Loops.map(members, member -> shardState.settledBy(member.command()));
     shardState.apply(
-        entry, leadership.voter().flatMap(leading -> leading.tail().effects(entry.slot())));
+        entry, txn -> leadership.voter().flatMap(leading -> leading.tail().effects(txn)));
     for (int i = 0; i < members.size(); i++) {
       applied(members.get(i), settled.get(i), now, out);
     }
@@ -486,7 +513,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   /// Runs periodic work: closed timestamps, timeouts, orphan recovery and garbage collection.
   public void tick(Timestamp clock, Now now, Effects out) {
-    logHeldDecisions(now, out);
+    handleHeld(clock, now, out);
     closer.tick(clock, now, out);
     leadership.active().ifPresent(Voter::resumeValidation);
     if (now.monotonicMicros() - housekeptMicros < HOUSEKEEPING_MICROS) {
@@ -547,7 +574,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   /// Ends a batch of input messages: retries waiting transactions and reads, and sends the queued
   /// votes.
   public void finish(Timestamp clock, Now now, Effects out) {
-    logHeldDecisions(now, out);
+    handleHeld(clock, now, out);
     if (leadership.voter().isPresent()) {
       Voter leading = leadership.voter().get();
       wake(leading, clock, out);
@@ -571,7 +598,9 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   /// Returns and clears a damaged record that was found since the last call.
   public Optional<CorruptRecord> takeDamage() {
-    return requests.takeDamage().or(reads::takeDamage);
+    Optional<CorruptRecord> met = damage;
+    damage = Optional.empty();
+    return met.isPresent() ? met : requests.takeDamage().or(reads::takeDamage);
   }
 
   private Optional<Resharding> resharding() {

@@ -3,6 +3,7 @@ package meridian.paxos;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.entry.Ballot;
+import meridian.entry.Command;
 import meridian.entry.EntryFormat;
 import meridian.entry.LogEntry;
 import meridian.model.Invariant;
@@ -20,7 +21,7 @@ public final class Log {
   /// The number of slots whose entries are packed together.
   private static final int PACKED_ENTRIES = 32;
 
-  /// The largest applied entry that is kept in encoded form. Encoding a larger one would save no
+  /// The largest applied command that is kept in encoded form. Encoding a larger one would save no
   /// memory: it consists mostly of values, which it shares with the unflushed state.
   private static final int ENCODED_BYTES_MAX = 1_024;
 
@@ -109,7 +110,7 @@ public final class Log {
     List<Decoded> run = new ArrayList<>();
     for (long slot = Math.max(slotFirst(), last - PACKED_ENTRIES + 1); slot <= last; slot++) {
       if (entries.get(index(slot)) instanceof Decoded decoded
-          && decoded.sizeBytes() <= ENCODED_BYTES_MAX) {
+          && decoded.sizeBytes() <= ENCODED_BYTES_MAX * commandCount(decoded.entry())) {
         run.add(decoded);
       }
     }
@@ -117,6 +118,10 @@ public final class Log {
       var packed = new PackedEntries(run, format);
       run.forEach(decoded -> entries.set(index(decoded.entry().slot()), packed));
     }
+  }
+
+  private static long commandCount(LogEntry entry) {
+    return entry.command() instanceof Command.CommitBatch batch ? batch.members().size() : 1;
   }
 
   /// Returns whether the entry in a slot is known to have been created in ballot `origin`.

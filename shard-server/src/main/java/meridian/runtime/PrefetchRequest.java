@@ -79,7 +79,9 @@ record PrefetchRequest(
     List<Reading.Range> ranges = new ArrayList<>();
     long bytes = OVERHEAD_BYTES;
     for (LogEntry entry : accept.entries()) {
-      entry.command().content().ifPresent(part -> addUpdates(part, ranges));
+      for (LogEntry member : entry.unbatched()) {
+        member.command().content().ifPresent(part -> addUpdates(part, ranges));
+      }
       bytes += entry.sizeBytes();
     }
     return new PrefetchRequest(accept.shard(), ranges, Timestamp.MAX, bytes, false);

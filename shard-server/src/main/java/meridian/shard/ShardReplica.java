@@ -457,6 +457,7 @@ public final class ShardReplica implements StateMachine {
 
   void finish(Now now, Effects out) {
     participant.finish(Timestamp.ofMicros(now.wallMicros()), now, out);
+    participant.takeDamage().ifPresent(repairer::found);
     replica.finish(now, out);
     synchronizer.runOrRepair(() -> changes.finish(now, out));
   }

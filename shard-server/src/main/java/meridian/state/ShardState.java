@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Decision;
@@ -147,13 +148,14 @@ public final class ShardState {
   /// @throws meridian.storage.CorruptRecord if a counter that it adds to is damaged; nothing has
   ///   changed then
   public void apply(LogEntry entry) {
-    apply(entry, Optional.empty());
+    apply(entry, _ -> Optional.empty());
   }
 
   /// Applies the next entry.
   ///
-  /// @param ran the effects of the entry's programs, if the leader has already computed them
-  public void apply(LogEntry entry, Optional<ProgramEffects> ran) {
+  /// @param ran gives the effects of a transaction's programs, if the leader has already computed
+  ///   them
+  public void apply(LogEntry entry, Function<TxnId, Optional<ProgramEffects>> ran) {
     Invariant.check(
         entry.slot() == slot + 1, "%s: applying slot %s after %s", shard, entry.slot(), slot);
     slot = entry.slot();
@@ -172,7 +174,7 @@ public final class ShardState {
 
   /// Applies a command to the state. Only `putAll` can fail on a damaged record, so each command
   /// calls it before changing anything else.
-  private void execute(Command command, Optional<ProgramEffects> ran) {
+  private void execute(Command command, Function<TxnId, Optional<ProgramEffects>> ran) {
     switch (command) {
       case Command.Barrier b -> {
         barrier = b.ballot();
@@ -183,10 +185,16 @@ public final class ShardState {
       case Command.Fence f ->
           versions.remember(
               new TxnRecord(f.txn(), new Decision.Abort(f.reason()), f.participants()));
-      case Command.Decide d -> decide(d, ran);
-      // No member adds to a counter, so none can fail after another has been applied (rule G7).
-      case Command.CommitBatch batch -> batch.commits().forEach(d -> decide(d, Optional.empty()));
-      case Command.OnePhase o -> commit(o.part(), new Decision.Commit(o.ts(), o.inputs()), ran);
+      case Command.Decide d -> decide(d, ran.apply(d.txn()));
+      // No member adds to a counter, so none can fail after another has been applied (rule G8).
+      case Command.CommitBatch batch -> {
+        for (Command member : batch.members()) {
+          execute(member, ran);
+          chain.ifPresent(recorder -> recorder.applied(member, this));
+        }
+      }
+      case Command.OnePhase o ->
+          commit(o.part(), new Decision.Commit(o.ts(), o.inputs()), ran.apply(o.txn()));
       case Command.ClosedTimestamp t -> {
         closedTimestamp = Timestamp.max(closedTimestamp, t.limit());
         floors.dropThrough(closedTimestamp);

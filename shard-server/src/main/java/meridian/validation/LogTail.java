@@ -57,8 +57,8 @@ public final class LogTail {
   /// Programs that were run in the unapplied part of the log, with the slot that ran them.
   private final NavigableMap<TxnId, Long> ranPrograms = new TreeMap<>();
 
-  /// The effects of unapplied programs by slot, so that applying the slot need not run them again.
-  private final NavigableMap<Long, ProgramEffects> effects = new TreeMap<>();
+  /// The effects of unapplied programs by transaction, so that applying need not run them again.
+  private final NavigableMap<TxnId, ProgramEffects> effects = new TreeMap<>();
 
   /// The counters with unapplied additions whose values are unknown until a damaged version is
   /// repaired.
@@ -236,7 +236,7 @@ public final class LogTail {
     part.programs().forEach(program -> ranPrograms.put(program.txn(), slot));
     ProgramEffects all = ProgramEffects.of(part, commit.inputs());
     if (part.hasPrograms()) {
-      effects.put(slot, all);
+      effects.put(part.txn(), all);
     }
     if (all.writes() instanceof WriteBlock block
         && writes.tryPut(VersionBlock.committed(block, ts, slot))) {
@@ -274,14 +274,14 @@ public final class LogTail {
     }
   }
 
-  /// Returns the effects of the programs in an unapplied slot, if it runs any.
-  public Optional<ProgramEffects> effects(long slot) {
-    return Optional.ofNullable(effects.get(slot));
+  /// Returns the effects of the programs of an unapplied commit, if it runs any.
+  public Optional<ProgramEffects> effects(TxnId txn) {
+    return Optional.ofNullable(effects.get(txn));
   }
 
   /// Drops the pending writes of an applied part, which are now in the shard state.
   public void settled(TxnPart part, long slot) {
-    effects.remove(slot);
+    effects.remove(part.txn());
     tombstones.removeIf(tombstone -> tombstone.slot() <= slot);
     floorBytesUnapplied -= Objects.requireNonNullElse(floorBytesBySlot.remove(slot), 0L);
     part.programs().forEach(program -> ranPrograms.remove(program.txn(), slot));

@@ -94,9 +94,17 @@ final class Samples {
       return shardMap();
     } else if (plain == Command.CommitBatch.class) {
       return new Command.CommitBatch(
-          Stream.generate(
+          Stream.<Command.OfTxn>generate(
                   () ->
-                      new Command.Decide(of(TxnId.class), new Decision.Commit(of(Timestamp.class))))
+                      switch (chance.nextInt(8)) {
+                        case 0 -> of(Command.Prepare.class);
+                        case 1 -> of(Command.OnePhase.class);
+                        case 2 -> of(Command.Fence.class);
+                        case 3 -> of(Command.Decide.class);
+                        default ->
+                            new Command.Decide(
+                                of(TxnId.class), new Decision.Commit(of(Timestamp.class)));
+                      })
               .limit(2 + chance.nextInt(3))
               .toList());
     } else if (plain == RefusalDetail.MissingMemberRight.class) {

@@ -58,6 +58,7 @@ import meridian.simulate.kernel.DurableLog;
 import meridian.simulate.kernel.DurableLogs;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.StateExtent;
 import meridian.storage.StateStore;
@@ -272,6 +273,11 @@ public final class LeaderFixture {
   public LedgerArchive useLedger() {
     host.features = any -> true;
     return node.ledger();
+  }
+
+  /// Keeps the cluster version of the previous release.
+  public void usePreviousVersion() {
+    host.features = host.features.and(feature -> feature != Feature.NEWEST_VERSION);
   }
 
   public void tick() {

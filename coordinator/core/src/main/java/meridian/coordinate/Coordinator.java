@@ -150,7 +150,8 @@ public final class Coordinator implements Node {
             commitWait,
             activity,
             failover,
-            isFederated);
+            isFederated,
+            () -> isInUse.test(Feature.VERSION_6));
   }
 
   public void giveHints(LeaderHintSource source) {
@@ -578,6 +579,7 @@ public final class Coordinator implements Node {
   public void finish(Now now, Effects out) {
     int first = out.sendsAhead().size();
     startDueCommits(now, out);
+    fetches.finish(now, out);
     reviewReplies(first, now, out);
     batcher.endTurn(now, out);
   }

@@ -214,8 +214,17 @@ public final class CoordinatorFixture {
   }
 
   public void step(Input input) {
+    turn(List.of(input));
+  }
+
+  /// Delivers a client's requests in one turn.
+  public void together(NodeId client, List<? extends ClientMessage.Request> requests) {
+    turn(requests.stream().<Input>map(m -> new Input.Deliver(client, clock(), m)).toList());
+  }
+
+  private void turn(List<Input> inputs) {
     Effects out = new Effects();
-    coordinator.step(input, now(), out);
+    inputs.forEach(input -> coordinator.step(input, now(), out));
     coordinator.finish(now(), out);
     wakeMicros = out.wakeMicros();
     out.contradictions().forEach(found -> contradictions.add(found.what()));

@@ -53,8 +53,10 @@ final class LeaderlessLogIndex {
         LogEntry entry = group.log().get(++slot);
         origin = entry.origin();
         atEnd = LeaderlessState.after(atEnd, entry);
-        Votes.txn(entry).ifPresent(unappliedVotes::add);
-        entry.command().content().ifPresent(unsettled::add);
+        for (LogEntry member : entry.unbatched()) {
+          Votes.txn(member).ifPresent(unappliedVotes::add);
+          member.command().content().ifPresent(unsettled::add);
+        }
         if (entry.command() instanceof Command.Claim claim) {
           unappliedClaims.put(slot, claim);
           coverage = Optional.empty();

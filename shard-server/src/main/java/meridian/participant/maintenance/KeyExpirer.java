@@ -93,17 +93,17 @@ public final class KeyExpirer implements LeaderTask {
       return;
     }
     if (entry.command() instanceof Command.OnePhase done) {
-      committed(done.part(), done.ts(), entry.slot());
+      committed(done.part(), done.ts());
     } else if (entry.command() instanceof Command.Decide(var _, Decision.Commit commit)) {
-      committed(settled.orElseThrow(), commit.ts(), entry.slot());
+      committed(settled.orElseThrow(), commit.ts());
     } else if (entry.command() instanceof Command.Remap) {
       deadlines.rescan();
     }
   }
 
-  private void committed(TxnPart part, Timestamp ts, long slot) {
+  private void committed(TxnPart part, Timestamp ts) {
     for (Write write :
-        voter.tail().effects(slot).map(ProgramEffects::writes).orElse(part.writes())) {
+        voter.tail().effects(part.txn()).map(ProgramEffects::writes).orElse(part.writes())) {
       if (write instanceof Write.Put put) {
         note(put.key(), put.lifetime().committedAt(ts), ts);
       } else if (write instanceof Write.Delete) {

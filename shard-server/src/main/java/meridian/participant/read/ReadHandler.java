@@ -219,8 +219,10 @@ public final class ReadHandler {
     // Cap the start time at this node's clock. The leader closes `beginMax` immediately only if it
     // is not in the future, so one start time from a fast clock would delay other reads too.
     beginMax = Timestamp.max(beginMax, Timestamp.min(begin, clock));
-    waiting.add(new Waiting(request, from, probe, group.log().slotLast(), begin, clock, now));
-    waiting.getLast().isLeaderless = claims.areRequired();
+    for (ParticipantMessage.ReadRequest piece : divided(request, begin)) {
+      waiting.add(new Waiting(piece, from, probe, group.log().slotLast(), begin, clock, now));
+      waiting.getLast().isLeaderless = claims.areRequired();
+    }
     if (request.asksForCeiling()) {
       noteCeiling(waiting.getLast(), leadership.voter().orElseThrow().tail(), clock);
     }
@@ -228,6 +230,31 @@ public final class ReadHandler {
       claims.release(LeaderlessClaims.of(request, from), out);
     }
     dirty = true;
+  }
+
+  /// Takes each key that may have to wait for a writer out of a group, so that it delays no other
+  /// (rule S31). The applied state has every acknowledged write of those that remain.
+  private List<ParticipantMessage.ReadRequest> divided(
+      ParticipantMessage.ReadRequest request, Timestamp begin) {
+    if (!request.isGroup()) {
+      return List.of(request);
+    }
+    LogTail tail = leadership.voter().orElseThrow().tail();
+    List<ParticipantMessage.ReadRequest> pieces = new ArrayList<>();
+    List<Reading.Range> settled = new ArrayList<>(request.ranges().size());
+    for (Reading.Range key : request.ranges()) {
+      if (begin.isAfter(Timestamp.ZERO) || tail.isUnsettled(key.keys())) {
+        pieces.add(
+            new ParticipantMessage.ReadRequest(
+                shard, request.generation(), request.id(), List.of(key), request.mode()));
+      } else {
+        settled.add(key);
+      }
+    }
+    if (!settled.isEmpty()) {
+      pieces.add(pieces.isEmpty() ? request : request.withKeys(settled));
+    }
+    return pieces;
   }
 
   private void noteCeiling(Waiting read, LogTail tail, Timestamp clock) {
@@ -393,6 +420,9 @@ public final class ReadHandler {
     if (read.request.asksForCeiling()) {
       return !voter.tail().isAttaching() && (!read.awaitsWriters || areWritersApplied(read));
     }
+    if (read.request.isGroup()) {
+      return true;
+    }
     List<KeyRange> ranges = read.ranges();
     if (voter.isSettled(ranges)) {
       return true;
@@ -416,7 +446,8 @@ public final class ReadHandler {
   }
 
   private static boolean isOfOneKey(ParticipantMessage.ReadRequest request) {
-    return request.ranges().size() == 1 && request.ranges().getFirst().keys().isPoint();
+    return request.isGroup()
+        || (request.ranges().size() == 1 && request.ranges().getFirst().keys().isPoint());
   }
 
   /// Reports the ceiling (rule S19). It is at least the closed timestamp, so that its snapshot is
@@ -474,7 +505,11 @@ public final class ReadHandler {
             unconfirmed,
             found.deletion(),
             turns));
-    return Timestamp.ZERO;
+    List<Reading.Range> unread =
+        request.ranges().subList(found.pages().size(), request.ranges().size());
+    return request.isGroup() && !unread.isEmpty()
+        ? serve(request.withKeys(unread), from, turns, strong, atOnce, out)
+        : Timestamp.ZERO;
   }
 
   /// Returns and clears a damaged record that was found since the last call.

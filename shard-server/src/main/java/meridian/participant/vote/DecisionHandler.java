@@ -24,19 +24,13 @@ public final class DecisionHandler {
   private final ShardState shardState;
   private final Leadership leadership;
   private final StatusReplies statuses;
-  private final DecisionBatcher batcher;
 
   public DecisionHandler(
-      ShardId shard,
-      ShardState shardState,
-      Leadership leadership,
-      StatusReplies statuses,
-      DecisionBatcher batcher) {
+      ShardId shard, ShardState shardState, Leadership leadership, StatusReplies statuses) {
     this.shard = shard;
     this.shardState = shardState;
     this.leadership = leadership;
     this.statuses = statuses;
-    this.batcher = batcher;
   }
 
   public void on(ParticipantMessage.Decided m, NodeId from, Timestamp clock, Effects out) {
@@ -71,9 +65,7 @@ public final class DecisionHandler {
     }
     boolean isPrepared = leading.tail().undecided(m.txn()).isPresent();
     if (isPrepared) {
-      if (!batcher.hold(m, from)) {
-        leading.decide(m.txn(), m.decision(), out);
-      }
+      leading.decide(m.txn(), m.decision(), out);
     } else if (m.decision() instanceof Decision.Abort abort) {
       // Log the abort of an unknown transaction as a NO, so that a late request cannot prepare it
       // (rule G4).

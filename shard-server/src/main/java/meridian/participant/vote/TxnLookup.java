@@ -95,7 +95,7 @@ public final class TxnLookup {
       votes.clear();
       long first = Math.max(shardState.slot() + 1, group.log().slotFirst());
       for (long slot = first; slot <= group.log().slotLast(); slot++) {
-        appended(group.log().get(slot));
+        group.log().get(slot).unbatched().forEach(this::appended);
       }
     }
     return Optional.ofNullable(votes.get(txn));

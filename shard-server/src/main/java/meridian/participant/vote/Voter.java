@@ -64,6 +64,7 @@ public final class Voter {
   private final ShardState shardState;
   private final LeaderlessClaims claims;
   private final TombstoneSweeper sweeper;
+  private final GroupWriter writer;
 
   /// The transactions that wait for a lock (rule L5), each listed once and indexed by the locks
   /// that it requests.
@@ -101,6 +102,7 @@ public final class Voter {
     this.electorate = electorate;
     this.reservations = new KeyReservations(settings.waitersMax());
     this.tail = new LogTail(shardState, !electorate.isEmpty());
+    this.writer = new GroupWriter(group, tail);
     this.validations = new IncrementalValidations(tail);
     for (long slot = shardState.slot() + 1; slot <= group.log().slotLast(); slot++) {
       group.log().get(slot).unbatched().forEach(tail::appended);
@@ -457,9 +459,19 @@ public final class Voter {
   /// Appends a command at once, even during a leaderless period, and returns its slot.
   long log(Command command, Effects out) {
     sweepBefore(command, out);
-    long slot = group.propose(command, out);
-    group.log().get(slot).unbatched().forEach(this::logged);
-    return slot;
+    LogEntry entry = writer.append(command, out);
+    logged(entry);
+    return entry.slot();
+  }
+
+  /// Runs steps whose votes and decisions may share a slot (rule G7).
+  public void inGroup(Runnable steps, Effects out) {
+    writer.open();
+    try {
+      steps.run();
+    } finally {
+      writer.close(out);
+    }
   }
 
   private void sweepBefore(Command command, Effects out) {
@@ -467,8 +479,6 @@ public final class Voter {
       sweeper.beforeCommit(commit.part(), out);
     } else if (command instanceof Command.Decide(TxnId txn, Decision.Commit _)) {
       sweeper.beforeCommit(tail.undecided(txn).orElseThrow(), out);
-    } else if (command instanceof Command.CommitBatch batch) {
-      batch.commits().forEach(commit -> sweepBefore(commit, out));
     }
   }
 

@@ -22,7 +22,8 @@ public final class Votes {
           Optional.of(
               new CoordinatorMessage.Vote(
                   entry.slot(), f.txn(), 0, new CoordinatorMessage.Choice.No(f.reason())));
-      case Command.Decide _, Command.CommitBatch _ -> Optional.empty();
+      case Command.CommitBatch batch -> throw batch.unexpected();
+      case Command.Decide _ -> Optional.empty();
       case Command.OfGroup g -> Optional.empty();
     };
   }

@@ -43,6 +43,8 @@ public final class Machine {
   /// The factor by which steps are slowed down.
   private long slowness = 1;
 
+  private long bunchMicros;
+
   Machine(World world, NodeId id, SimClock clock, SimDisk disk, Program program) {
     this.world = world;
     this.id = id;
@@ -174,6 +176,16 @@ public final class Machine {
   public void slow(long factor) {
     Invariant.check(factor >= 1, "slower by a factor of %s", factor);
     slowness = factor;
+  }
+
+  /// Delays the requests that can form groups until the next multiple of a period, so that they
+  /// reach the process in one turn.
+  public void bunchRequests(long periodMicros) {
+    bunchMicros = periodMicros;
+  }
+
+  long bunchMicros() {
+    return bunchMicros;
   }
 
   long slowness() {

@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.commit.ParticipantMessage;
 import meridian.model.Invariant;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.node.ClockStamp;
 import meridian.node.DiskSpaceLevel;
@@ -16,6 +18,7 @@ import meridian.node.Now;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.StateFlush;
+import meridian.txn.ClientMessage;
 
 /// Drives a node from process start to crash as the production driver does, but in virtual time.
 ///
@@ -126,6 +129,21 @@ final class SimNodeDriver {
   }
 
   void arrive(Input input) {
+    long period = machine.bunchMicros();
+    if (period > 0 && input instanceof Input.Deliver deliver && mayJoinGroup(deliver.message())) {
+      later(period - world.nowMicros() % period, () -> enqueue(input));
+    } else {
+      enqueue(input);
+    }
+  }
+
+  private static boolean mayJoinGroup(Message message) {
+    return message instanceof ParticipantMessage.PrepareTxn
+        || message instanceof ParticipantMessage.Decided
+        || message instanceof ClientMessage.Read;
+  }
+
+  private void enqueue(Input input) {
     inbox.add(input);
     wake();
   }

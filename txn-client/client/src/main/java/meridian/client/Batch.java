@@ -118,6 +118,24 @@ public final class Batch {
     return holds;
   }
 
+  /// Returns the batch as an operation for the session, if it is one unconditional put or deletion.
+  Optional<SingleOperation<Boolean>> asSingleWrite() {
+    if (!required.isEmpty()
+        || writes.size() != 1
+        || !(writes.getFirst() instanceof Write.Put put)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        SingleOperation.writing(
+            attempt -> {
+              attempt.requireWritable(put.key());
+              put.value()
+                  .ifPresentOrElse(
+                      value -> attempt.put(put.key(), value, put.lifetime()),
+                      () -> attempt.delete(put.key()));
+            }));
+  }
+
   /// Returns the batch as a program, if that is cheaper: preconditions then need no earlier read
   /// and cannot become outdated, and additions to contended keys on several shards wait only once.
   /// A batch that only puts and deletes gains nothing.

@@ -4,7 +4,6 @@ import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -150,8 +149,8 @@ final class BlockingSession implements AutoCloseable {
   /// @throws UnknownOutcomeException if the thread is interrupted during a change, which may still
   ///   take effect and so must not be reported as failed (rule C12)
   <T> T await(boolean isChange, Consumer<Consumer<CallbackResult<T>>> operation) {
-    var waiting = new CompletableFuture<CallbackResult<T>>();
-    runInSession(any -> operation.accept(waiting::complete));
+    Mailbox<CallbackResult<T>> waiting = mailbox();
+    runInSession(any -> operation.accept(waiting::post));
     return answer(
         waiting, isChange ? BlockingSession::interruptedChange : BlockingSession::interrupted);
   }
@@ -168,20 +167,24 @@ final class BlockingSession implements AutoCloseable {
     }
   }
 
-  /// Waits for the next element of a queue that the session fills.
-  <T> T take(BlockingQueue<T> answers) throws InterruptedException {
-    host.beforeWaiting(() -> !answers.isEmpty());
+  <T> Mailbox<T> mailbox() {
+    return new Mailbox<>(host);
+  }
+
+  /// Waits for the next event that the session posts.
+  <T> T take(Mailbox<T> events) throws InterruptedException {
+    host.beforeWaiting(events::hasEvent);
     try {
-      return answers.take();
+      return events.take();
     } finally {
       Reference.reachabilityFence(handle);
     }
   }
 
   private <T> T answer(
-      CompletableFuture<CallbackResult<T>> waiting, Supplier<MeridianException> whenInterrupted) {
+      Mailbox<CallbackResult<T>> waiting, Supplier<MeridianException> whenInterrupted) {
     try {
-      return value(get(waiting));
+      return value(take(waiting));
     } catch (InterruptedException interrupted) {
       throw whenInterrupted.get();
     }
@@ -197,11 +200,11 @@ final class BlockingSession implements AutoCloseable {
 
   /// Starts several operations concurrently, and waits for all of them.
   <T> void awaitAll(List<Consumer<Consumer<CallbackResult<T>>>> operations) {
-    var waiting = new ArrayList<CompletableFuture<CallbackResult<T>>>();
+    var waiting = new ArrayList<Mailbox<CallbackResult<T>>>();
     for (Consumer<Consumer<CallbackResult<T>>> operation : operations) {
-      var one = new CompletableFuture<CallbackResult<T>>();
+      Mailbox<CallbackResult<T>> one = mailbox();
       waiting.add(one);
-      runInSession(any -> operation.accept(one::complete));
+      runInSession(any -> operation.accept(one::post));
     }
     waiting.forEach(one -> answer(one, BlockingSession::interrupted));
   }

@@ -27,6 +27,7 @@ import meridian.program.Program;
 import meridian.program.Syntax;
 import meridian.txn.CausalContext;
 import meridian.txn.ClientMessage;
+import meridian.txn.Entry;
 import meridian.txn.InvalidRequest;
 import meridian.txn.Moment;
 import meridian.txn.NoEffectDetector;
@@ -429,7 +430,13 @@ public final class Database implements AutoCloseable {
 
   /// Returns the value of a key, or empty if it is absent, using the given read options.
   public Optional<Value> get(Key key, ReadOptions how) {
-    return read(how, tx -> tx.get(key));
+    if (recording.isPresent()) {
+      return read(how, tx -> tx.get(key));
+    }
+    return new Runner(driver, memory, readingOptions(how), recording, ClientListener.Kind.READ)
+        .runInSession(new SingleOperation<Optional<Entry>>((tx, then) -> tx.get(key, then)), false)
+        .value()
+        .map(Entry::value);
   }
 
   /// Reads the value of a key asynchronously. The read is strictly serializable.
@@ -634,6 +641,11 @@ public final class Database implements AutoCloseable {
 
   /// Equivalent to [#batch], but also returns execution statistics.
   public Result<Boolean> execute(Batch batch) {
+    Optional<SingleOperation<Boolean>> single = batch.asSingleWrite();
+    if (single.isPresent() && recording.isEmpty()) {
+      return new Runner(driver, memory, within(options.timeout()), recording)
+          .runInSession(single.get(), true);
+    }
     return asProgram(batch).orElseGet(() -> this.run(within(options.timeout()), batch::applyTo));
   }
 

@@ -3,7 +3,6 @@ package meridian.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.model.Key;
@@ -42,7 +41,7 @@ public final class NonBlockingSession {
   /// Reads keys in one read-only transaction, and reports their entries in the same order.
   public void getAll(
       List<Key> keys, ReadOptions how, Consumer<CallbackResult<List<Optional<Entry>>>> done) {
-    read(new Reader<>((attempt, then) -> attempt.getAll(keys, then)), how, done);
+    read(new SingleOperation<>((attempt, then) -> attempt.getAll(keys, then)), how, done);
   }
 
   /// Reads the rows that one response holds from the start of a range, or from its end. There may
@@ -53,7 +52,7 @@ public final class NonBlockingSession {
       ReadOptions how,
       Consumer<CallbackResult<List<Entry>>> done) {
     var reader =
-        new Reader<List<Entry>>(
+        new SingleOperation<List<Entry>>(
             (attempt, then) ->
                 attempt.step(attempt.scan(range, Limits.PAGE_ROWS_MAX, reverse), then));
     read(reader, how, done);
@@ -61,14 +60,15 @@ public final class NonBlockingSession {
 
   /// Reads the start of a range with one request, in a read-only transaction.
   void stretch(Reading.Range range, ReadOptions how, Consumer<CallbackResult<Stretch>> done) {
-    read(new Reader<Stretch>((attempt, then) -> attempt.stretch(range, then)), how, done);
+    read(new SingleOperation<Stretch>((attempt, then) -> attempt.stretch(range, then)), how, done);
   }
 
-  private <T> void read(Reader<T> reader, ReadOptions how, Consumer<CallbackResult<T>> done) {
+  private <T> void read(
+      SingleOperation<T> reader, ReadOptions how, Consumer<CallbackResult<T>> done) {
     transact(
         database.readingOptions(how),
         reader,
-        result -> done.accept(conclude(result, false, commit -> reader.found.orElseThrow())));
+        result -> done.accept(conclude(result, false, commit -> reader.result())));
   }
 
   /// Sets the value of a key, and reports the commit timestamp.
@@ -84,19 +84,9 @@ public final class NonBlockingSession {
   }
 
   private void write(Consumer<Attempt> change, Consumer<CallbackResult<Timestamp>> done) {
-    TxnBody body =
-        attempt -> {
-          try {
-            change.accept(attempt);
-          } catch (RuntimeException refused) {
-            attempt.fail(refused);
-            return;
-          }
-          attempt.commit();
-        };
     transact(
         database.within(database.options().timeout()),
-        body,
+        SingleOperation.writing(change),
         result -> done.accept(conclude(result, true, commit -> commit.orElseThrow())));
   }
 
@@ -119,32 +109,5 @@ public final class NonBlockingSession {
       case TxnEnd.Failed(Throwable error) ->
           new CallbackResult.Failed<>(BlockingSession.translated((RuntimeException) error));
     };
-  }
-
-  /// A read-only transaction of one read.
-  private static final class Reader<T> implements TxnBody {
-    private final BiConsumer<Attempt, Consumer<CallbackResult<T>>> read;
-
-    /// What the latest attempt has read. It is valid only if that attempt commits.
-    private Optional<T> found = Optional.empty();
-
-    Reader(BiConsumer<Attempt, Consumer<CallbackResult<T>>> read) {
-      this.read = read;
-    }
-
-    @Override
-    public void run(Attempt attempt) {
-      read.accept(
-          attempt,
-          answer -> {
-            switch (answer) {
-              case CallbackResult.Ok<T>(var value) -> {
-                found = Optional.of(value);
-                attempt.commit();
-              }
-              case CallbackResult.Failed<T>(var why) -> attempt.fail(why);
-            }
-          });
-    }
   }
 }

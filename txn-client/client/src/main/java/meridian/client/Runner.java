@@ -2,7 +2,6 @@ package meridian.client;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import meridian.history.Recorder;
 import meridian.model.AbortReason;
@@ -32,7 +31,7 @@ final class Runner implements TxnBody {
   private final CausalContext memory;
   private final TxnOptions options;
   private final Optional<HistoryRecording.ReservedSession> lease;
-  private final LinkedBlockingQueue<Step> steps = new LinkedBlockingQueue<>();
+  private final Mailbox<Step> steps;
   private final long startedNanos = System.nanoTime();
   private Optional<OperationHandle> underway = Optional.empty();
   private Optional<HistoryRecording.AttemptJournal> journal = Optional.empty();
@@ -65,6 +64,7 @@ final class Runner implements TxnBody {
       ClientListener.Kind kind) {
     this.observations = driver.observe(kind);
     this.driver = driver.tracing(observations);
+    this.steps = driver.mailbox();
     this.memory = memory;
     this.options = options;
     this.lease = recording.map(HistoryRecording::lease);
@@ -73,27 +73,41 @@ final class Runner implements TxnBody {
   /// Queues an attempt for the calling thread. Called by the session.
   @Override
   public void run(Attempt attempt) {
-    steps.add(new Step.Run(attempt));
+    steps.post(new Step.Run(attempt));
   }
 
   @Override
   public void ended(Attempt attempt, TxnEnd end) {
-    steps.add(new Step.Ended(attempt, end, Recorder.nowMicros()));
+    steps.post(new Step.Ended(attempt, end, Recorder.nowMicros()));
   }
 
   /// Starts the transaction.
   Runner start() {
-    return observations.submit(this::submit);
+    return observations.submit(() -> submit(this));
   }
 
-  private Runner submit() {
+  private Runner submit(TxnBody body) {
     ask(
         session ->
             underway =
                 Optional.of(
                     session.transact(
-                        memory, options, this, result -> steps.add(new Step.Finished(result)))));
+                        memory, options, body, result -> steps.post(new Step.Finished(result)))));
     return this;
+  }
+
+  /// Starts a transaction that the session runs by itself, and waits for its result. No history
+  /// records it.
+  <T> Result<T> runInSession(SingleOperation<T> operation, boolean writes) {
+    observations.submit(() -> submit(operation));
+    TxnResult result = ((Step.Finished) take()).result();
+    hasWritten = writes && operation.hasResult();
+    try {
+      check(result);
+    } catch (RuntimeException failure) {
+      throw BlockingSession.translated(failure);
+    }
+    return result(result, operation.result());
   }
 
   /// Submits a session action whose completion this thread will wait for.
@@ -250,6 +264,9 @@ final class Runner implements TxnBody {
     try {
       while (true) {
         try {
+          if (Thread.interrupted()) {
+            throw new InterruptedException();
+          }
           return driver.take(steps);
         } catch (InterruptedException interrupted) {
           wasInterrupted = true;

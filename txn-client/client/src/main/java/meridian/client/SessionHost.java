@@ -1,5 +1,6 @@
 package meridian.client;
 
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import meridian.txn.Session;
@@ -9,6 +10,11 @@ import meridian.txn.Session;
 public interface SessionHost extends AutoCloseable {
   /// Runs an action with exclusive access to the session.
   void step(Consumer<Session> action);
+
+  /// Unparks a thread once the current step has released the session.
+  default void wakeAfterStep(Thread waiter) {
+    LockSupport.unpark(waiter);
+  }
 
   /// Called before the current thread waits for a callback from the session. A host that schedules
   /// its threads cooperatively returns only after the callback has occurred.

@@ -1,11 +1,13 @@
 package meridian.client;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -30,6 +32,9 @@ final class StreamHost implements SessionHost, Transport.Events {
 
   /// Signalled when the timer thread must wake earlier than scheduled.
   private final Condition sooner = lock.newCondition();
+
+  /// The threads to unpark at the end of the current step.
+  private List<Thread> waiters = new ArrayList<>();
 
   /// The scheduled wake-up time of the timer thread.
   private long wakeAtMicros = Long.MAX_VALUE;
@@ -163,8 +168,24 @@ final class StreamHost implements SessionHost, Transport.Events {
       if (session.nextTickMicros().orElse(Long.MAX_VALUE) < wakeAtMicros || isClosed) {
         sooner.signal();
       }
+      List<Thread> due = takeWaiters();
       lock.unlock();
+      due.forEach(LockSupport::unpark);
     }
+  }
+
+  @Override
+  public void wakeAfterStep(Thread waiter) {
+    waiters.add(waiter);
+  }
+
+  private List<Thread> takeWaiters() {
+    if (waiters.isEmpty()) {
+      return List.of();
+    }
+    List<Thread> due = waiters;
+    waiters = new ArrayList<>();
+    return due;
   }
 
   private void stepAndSend(Consumer<Session> action) {
@@ -226,6 +247,7 @@ final class StreamHost implements SessionHost, Transport.Events {
       while (true) {
         runTimers();
         performOutputs();
+        takeWaiters().forEach(LockSupport::unpark);
         Optional<Long> next = session.nextTickMicros().stream().boxed().findFirst();
         if (next.isEmpty() && isClosed) {
           return;

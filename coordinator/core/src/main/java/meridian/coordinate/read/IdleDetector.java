@@ -2,6 +2,7 @@ package meridian.coordinate.read;
 
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.entry.Command;
 import meridian.model.Message;
 import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
@@ -43,8 +44,7 @@ public final class IdleDetector {
   private static boolean isWork(Message message) {
     if (message instanceof PaxosMessage.Accept accept) {
       // Ignore closed-timestamp entries, which idle shards also replicate.
-      return !accept.entries().isEmpty()
-          && accept.entries().getLast().command().content().isPresent();
+      return !accept.entries().isEmpty() && hasVotes(accept.entries().getLast().command());
     } else if (message instanceof ParticipantMessage.ReadRequest read) {
       return read.mode() != Reading.Mode.NEAREST;
     }
@@ -54,6 +54,10 @@ public final class IdleDetector {
         || message instanceof LeaderlessMessage.QuorumRead
         || message instanceof ClientMessage.Commit
         || message instanceof ClientMessage.Execute;
+  }
+
+  private static boolean hasVotes(Command command) {
+    return command.content().isPresent() || command instanceof Command.CommitBatch;
   }
 
   boolean isQuiet(Now now) {

@@ -62,10 +62,14 @@ final class LargeReplyTracker {
     delayed.clear();
   }
 
+  /// Whether large replies have lately arrived from a replica.
+  boolean isBusy(NodeId replica) {
+    return busyUntilMicros.containsKey(replica);
+  }
+
   /// Whether the reply to a request may be queued behind large ones.
   boolean delays(InFlightRead fetch, NodeId replica, long position) {
-    boolean isDelayed =
-        busyUntilMicros.containsKey(replica) && position > answered.getOrDefault(replica, 0L);
+    boolean isDelayed = isBusy(replica) && position > answered.getOrDefault(replica, 0L);
     if (isDelayed) {
       delayed.add(new Request(fetch.client, fetch.request.id(), fetch.request.ranges()));
     }

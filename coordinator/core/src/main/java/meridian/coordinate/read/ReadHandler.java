@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -140,6 +141,10 @@ public final class ReadHandler {
   private long turnWaitedMicros;
   private final MultiShardStrictReads lockPoints;
   private final QuorumReads quorumReads;
+  private final ReadGroups groups;
+
+  /// Whether all replicas understand groups of reads.
+  private final BooleanSupplier allowsGroups;
 
   public ReadHandler(
       NodeId self,
@@ -154,7 +159,10 @@ public final class ReadHandler {
       CommitWait commitWait,
       IdleDetector activity,
       Failover failover,
-      boolean isFederated) {
+      boolean isFederated,
+      BooleanSupplier allowsGroups) {
+    this.allowsGroups = allowsGroups;
+    this.groups = new ReadGroups(router, load);
     this.isFederated = isFederated;
     this.lockPoints =
         new MultiShardStrictReads(self, hlc, router, canvass, collector, limits, commitWait);
@@ -173,7 +181,7 @@ public final class ReadHandler {
   }
 
   public int inFlight() {
-    return asked.size() + lockPoints.inFlight() + quorumReads.inFlight();
+    return asked.size() + lockPoints.inFlight() + quorumReads.inFlight() + groups.inFlight();
   }
 
   public void on(ClientMessage.Read asked, NodeId client, EpochMark mark, Now now, Effects out) {
@@ -192,18 +200,100 @@ public final class ReadHandler {
       refuse(m.id(), client, ClientMessage.Code.RESOURCE_EXHAUSTED, message, 50_000, now, out);
     } else {
       long timeout = Math.min(m.timeoutMicros(), 1_000 * Limits.TXN_MILLIS_MAX);
-      InFlightRead fetch =
-          new InFlightRead(client, m, router.map(client), mark, now.monotonicMicros() + timeout);
-      fetch.isByClock = asked.mode() == Reading.Mode.NOW && m.mode() == Reading.Mode.NEAREST;
-      // Do not use quorum reads under a clock bound. A quorum read could miss a delayed write whose
-      // timestamp is below that of an acknowledged write. Clock-based reads show the two in
-      // timestamp order, so no serial order would explain all results. Only the leader can prevent
-      // this, by closing the read's timestamp first (rule S13).
-      if (!rule.bound().isKnown() && quorumReads.canServe(fetch, now)) {
-        quorumReads.begin(nextId(now), fetch, now, out);
-      } else if (!lockPoints.begin(fetch, now, out)) {
-        advance(fetch, now, out);
+      long dueMicros = now.monotonicMicros() + timeout;
+      if (ReadGroups.mayJoin(asked) && mayGroup(client)) {
+        groups.add(new ReadGroups.Member(client, m, mark, dueMicros));
+        return;
       }
+      InFlightRead fetch = new InFlightRead(client, m, router.map(client), mark, dueMicros);
+      fetch.isByClock = asked.mode() == Reading.Mode.NOW && m.mode() == Reading.Mode.NEAREST;
+      begin(fetch, now, out);
+    }
+  }
+
+  private void begin(InFlightRead fetch, Now now, Effects out) {
+    // Do not use quorum reads under a clock bound. A quorum read could miss a delayed write whose
+    // timestamp is below that of an acknowledged write. Clock-based reads show the two in
+    // timestamp order, so no serial order would explain all results. Only the leader can prevent
+    // this, by closing the read's timestamp first (rule S13).
+    if (!rule.bound().isKnown() && quorumReads.canServe(fetch, now)) {
+      quorumReads.begin(nextId(now), fetch, now, out);
+    } else if (!lockPoints.begin(fetch, now, out)) {
+      advance(fetch, now, out);
+    }
+  }
+
+  /// Under a clock bound, a member's reply would wait for the deletions that others have read.
+  private boolean mayGroup(NodeId client) {
+    return !isFederated
+        && !client.equals(NodeId.DIRECTORY_CLIENT)
+        && !rule.bound().isKnown()
+        && !router.leaderless().isAny()
+        && !failover.isActive()
+        && allowsGroups.getAsBoolean();
+  }
+
+  /// Ends a turn, and sends its point reads. A distant leader gets them one by one, since it needs
+  /// witnesses (rule S6).
+  public void finish(Now now, Effects out) {
+    groups.send(
+        replica -> !router.isFar(replica) && !largeReplies.isBusy(replica),
+        () -> nextId(now),
+        member -> begin(alone(member), now, out),
+        now,
+        out);
+  }
+
+  private InFlightRead alone(ReadGroups.Member member) {
+    return new InFlightRead(
+        member.client, member.request, router.map(member.client), member.mark, member.dueMicros);
+  }
+
+  private void dissolveGroup(long id, Now now, Effects out) {
+    groups.dissolve(id, member -> begin(alone(member), now, out));
+  }
+
+  private void answer(ReadGroups.Member member, Now now, Effects out) {
+    var done =
+        new ClientMessage.ReadDone(
+            member.request.id(),
+            member.results(),
+            member.isStrong(),
+            hlc.peek(now.wallMicros()),
+            Timestamp.ZERO,
+            member.revealed(),
+            activity.isQuiet(now),
+            Turns.Answer.NONE);
+    commitWait.answer(member.client, done, member.revealed(), now, out);
+  }
+
+  /// Dissolves the groups that are late, or whose members need the attention of [#tick].
+  private void reviewGroups(Now now, Effects out) {
+    for (long id : groups.ids()) {
+      ReadGroups.Group group = groups.find(id).orElseThrow();
+      boolean isLate =
+          now.monotonicMicros() >= group.sentMicros + lateness.micros()
+              && !largeReplies.isBusy(group.to);
+      if (isLate) {
+        router.slow(group.to, now.monotonicMicros() + ReplicaProber.AVOID_MICROS);
+        silent.probe(group.shard.id(), group.to, now, out);
+        groups.dissolve(id, member -> retry(alone(member), group, now, out));
+      } else if (router.isDown(group.to) || group.hasMemberDueBy(now.monotonicMicros())) {
+        dissolveGroup(id, now, out);
+      }
+    }
+  }
+
+  /// Continues a read whose first try was in a group that got no answer.
+  private void retry(InFlightRead fetch, ReadGroups.Group group, Now now, Effects out) {
+    for (InFlightRead.ShardReadRequest question : fetch.nextRequests(router.map(fetch.client))) {
+      var ask = new PendingShardRead(fetch, question);
+      if (question.shard().id().equals(group.shard.id())) {
+        ask.tries = 1;
+        ask.tried.add(group.to);
+        ask.beganMicros = group.sentMicros;
+      }
+      ask(nextId(now), ask, now, out);
     }
   }
 
@@ -511,6 +601,12 @@ public final class ReadHandler {
     if (m.shard().equals(ShardId.DIRECTORY)) {
       router.foundDirectory(from);
     }
+    Optional<ReadGroups.Group> group = groups.find(m.id());
+    if (group.isPresent()) {
+      lateness.recordLatency(now.monotonicMicros() - group.get().sentMicros);
+      groups.take(group.get(), m, member -> answer(member, now, out));
+      return;
+    }
     PendingShardRead ask = asked.get(m.id());
     if (ask != null && ask.to.equals(from)) {
       largeReplies.answered(from, ask.position);
@@ -596,6 +692,7 @@ public final class ReadHandler {
   }
 
   public void on(CoordinatorMessage.ReadRefused m, NodeId from, Now now, Effects out) {
+    dissolveGroup(m.id(), now, out);
     PendingShardRead ask = asked.get(m.id());
     if (ask != null && ask.to.equals(from)) {
       if (m.shard().equals(ShardId.DIRECTORY)) {
@@ -699,6 +796,7 @@ public final class ReadHandler {
 
   public void on(CoordinatorMessage.NotLeader m, NodeId from, Now now, Effects out) {
     boolean news = VoteCollector.learnLeader(m, from, router);
+    dissolveGroup(m.readId(), now, out);
     PendingShardRead ask = asked.get(m.readId());
     if (ask == null || !ask.to.equals(from)) {
       return;
@@ -723,6 +821,7 @@ public final class ReadHandler {
     quorumReads.tick(now).forEach(fetch -> advance(fetch, now, out));
     largeReplies.tick(now);
     silent.tick(now, out);
+    reviewGroups(now, out);
     for (long id : List.copyOf(asked.keySet())) {
       PendingShardRead ask = asked.get(id);
       if (ask == null) {

@@ -201,7 +201,7 @@ final class SpeculativeState {
         markEnded(program.txn());
       }
     }
-    tail.effects(slot).ifPresent(work::ran);
+    tail.effects(part.txn()).ifPresent(work::ran);
   }
 
   private void markEnded(TxnId txn) {
@@ -284,7 +284,7 @@ final class SpeculativeState {
     live.stateChanged();
     for (LogEntry entry : block.effects.log()) {
       Optional<TxnPart> settled = state.settledBy(entry.command());
-      state.apply(entry, tail.effects(entry.slot()));
+      state.apply(entry, tail::effects);
       tail.applied(entry);
       settled.ifPresent(part -> tail.settled(part, entry.slot()));
       observer.accept(entry);

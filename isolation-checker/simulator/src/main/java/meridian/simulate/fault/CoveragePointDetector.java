@@ -69,7 +69,7 @@ public final class CoveragePointDetector implements Observer {
 
   private void entriesSent(PaxosMessage.Accept m, NodeId leader) {
     m.entries().forEach(entry -> of(entry).ifPresent(mark -> reached(mark, leader)));
-    for (LogEntry entry : m.entries()) {
+    for (LogEntry entry : m.entries().stream().flatMap(one -> one.unbatched().stream()).toList()) {
       // Only a leader's own expiry has no coordinator.
       if (entry.command() instanceof Command.Yes yes
           && yes.part().coordinator().equals(NodeId.NONE)) {
@@ -112,7 +112,7 @@ public final class CoveragePointDetector implements Observer {
   private static Optional<CoveragePoint> of(LogEntry entry) {
     return switch (entry.command()) {
       case Command.BeginLeaderless _ -> Optional.of(CoveragePoint.PERIOD_BEGUN);
-      case Command.CommitBatch _ -> Optional.of(CoveragePoint.DECISIONS_BATCHED);
+      case Command.CommitBatch _ -> Optional.of(CoveragePoint.GROUP_LOGGED);
       case Command.ClaimTxn _ -> Optional.of(CoveragePoint.TRANSACTION_CLAIMED);
       case Command.ClaimAll _ -> Optional.of(CoveragePoint.PERIOD_ENDING);
       case Command.EndLeaderless _ -> Optional.of(CoveragePoint.PERIOD_ENDED);

@@ -89,14 +89,21 @@ public final class Simulation {
     /// The mixed workload, which has expiry and a backup, with watchers and the ledger added.
     public static final String COMBINED = "combined";
 
+    /// A swarm run with many clients, whose requests arrive in bunches, so that most join a group.
+    /// It has watchers and the ledger too.
+    public static final String GROUPS = "groups";
+
     public Options {
+      isSwarm |= workload.equals(GROUPS);
       // The mixed workload needs the short retention of a swarm run.
       isSwarm |= workload.equals(MixedLoad.NAME) || workload.equals(COMBINED);
     }
 
     /// Whether the run has one of the workloads that [#COMBINED] consists of.
     private boolean includes(String part) {
-      return workload.equals(part) || workload.equals(COMBINED);
+      return workload.equals(part)
+          || workload.equals(COMBINED)
+          || (workload.equals(GROUPS) && !part.equals(MixedLoad.NAME));
     }
 
     /// Whether a server misses deletions that its peers then collect. Independently drawn faults
@@ -205,6 +212,7 @@ public final class Simulation {
   /// The step by which the work phase is extended while there are too few commits.
   private static final long EXTENSION = 10 * SECONDS;
 
+  private static final long BUNCH_MICROS = 100 * MILLIS;
   private static final long CALM = 6 * SECONDS;
   private static final long CHANGES_AT_MOST = 30 * SECONDS;
   private static final long RECOVERY = 12 * SECONDS;
@@ -276,6 +284,9 @@ public final class Simulation {
       cluster.codec().useTinyBlocks();
     }
     this.world = cluster.world();
+    if (options.workload().equals(Options.GROUPS)) {
+      plan.nodes().forEach(node -> world.machine(node).bunchRequests(BUNCH_MICROS));
+    }
     this.oracles = cluster.oracles();
     world.observe(handovers);
 
@@ -316,6 +327,9 @@ public final class Simulation {
     }
     if (options.isSwarm() && options.workload().equals(SqlWorkload.NAME)) {
       drawn = SwarmPlans.withLongTransactions(drawn);
+    }
+    if (options.workload().equals(Options.GROUPS)) {
+      drawn = SwarmPlans.withCrowd(drawn);
     }
     if (options.missesDeletions()) {
       drawn = SwarmPlans.forMissedDeletions(drawn);
@@ -384,6 +398,7 @@ public final class Simulation {
                 BookingWorkload.NAME,
                 Options.COMBINED,
                 ExpiryWorkload.NAME,
+                Options.GROUPS,
                 LedgerChecks.WORKLOAD,
                 LockWorkload.NAME,
                 MixedLoad.NAME,
@@ -399,6 +414,14 @@ public final class Simulation {
   private static List<Workload> workloads(String name, SimulationPlan plan) {
     if (name.equals(SqlWorkload.NAME)) {
       return List.of(new SqlWorkload());
+    }
+    if (name.equals(Options.GROUPS)) {
+      return List.of(
+          RegisterWorkload.sparse(),
+          new ChurnWorkload(),
+          new BankWorkload(),
+          BankWorkload.ofPrograms(),
+          new ExpiryWorkload());
     }
     if (name.equals(SingleKeyWorkload.NAME)) {
       return List.of(new SingleKeyWorkload());

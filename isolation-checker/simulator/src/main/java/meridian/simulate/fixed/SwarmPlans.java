@@ -1,7 +1,9 @@
 package meridian.simulate.fixed;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import meridian.model.NodeId;
 import meridian.participant.group.Settings;
 import meridian.paxos.Timing;
 import meridian.shard.Tuning;
@@ -16,6 +18,7 @@ import meridian.validation.WorkLimits;
 public final class SwarmPlans {
   private static final long MILLIS = 1_000;
   private static final long SECONDS = 1_000_000;
+  private static final int CROWD_CLIENTS = 16;
   private static final int BUSY_PERCENT = 3;
   private static final long LARGE_FLUSH_BYTES = 1L << 20;
   private static final long NEAR_ROUND_TRIP_MICROS = 80 * MILLIS;
@@ -66,6 +69,24 @@ public final class SwarmPlans {
         plan.tuning(),
         100 * MILLIS,
         false,
+        plan.clocks(),
+        plan.oneKeyShards(),
+        plan.mix(),
+        true);
+  }
+
+  /// Adds clients with short pauses, so that each shard gets several requests at a time.
+  static SimulationPlan withCrowd(SimulationPlan plan) {
+    long first = plan.clients().getFirst().number();
+    return new SimulationPlan(
+        plan.servers(),
+        plan.coordinators(),
+        LongStream.range(first, first + CROWD_CLIENTS).mapToObj(NodeId::new).toList(),
+        plan.delaysMicros(),
+        plan.layout(),
+        plan.tuning(),
+        30 * MILLIS,
+        plan.mixesLevels(),
         plan.clocks(),
         plan.oneKeyShards(),
         plan.mix(),

@@ -25,6 +25,11 @@ import meridian.simulate.kernel.World;
 
 /// The checks of every run, on logs, outcomes, versions, replicas, clocks and the clients' history.
 public final class Oracles {
+  /// The counters of chosen YES votes that have a slot of their own, and that share one.
+  public static final String LONE_VOTES = "votes alone in a slot";
+
+  public static final String GROUPED_VOTES = "votes in groups";
+
   private record Chosen(ShardId shard, LogEntry entry) {}
 
   private final World world;
@@ -68,7 +73,12 @@ public final class Oracles {
   }
 
   private void chosen(ShardId shard, LogEntry entry) {
-    entry.unbatched().forEach(member -> record(shard, member));
+    for (LogEntry member : entry.unbatched()) {
+      if (member.command() instanceof Command.Yes && !shard.equals(ShardId.DIRECTORY)) {
+        world.tally().count(entry.command() instanceof Command.Yes ? LONE_VOTES : GROUPED_VOTES);
+      }
+      record(shard, member);
+    }
   }
 
   private void record(ShardId shard, LogEntry entry) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -27,8 +28,11 @@ import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.ClockBound;
+import meridian.node.Effects;
+import meridian.node.ForwardingNode;
 import meridian.node.Input;
 import meridian.node.Node;
+import meridian.node.Now;
 import meridian.paxos.FastPathSettings;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.RecoveredStores;
@@ -47,6 +51,7 @@ import meridian.storage.LogWrite;
 import meridian.txn.TxnBody;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
+import meridian.txn.TxnResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -88,9 +93,12 @@ final class NearbyCountsTest {
     long records;
     long leadMillisMax;
 
+    /// Whether the replicas of the last shard hear nothing from each other.
+    boolean isStalled;
+
     Cluster(Tuning tuning) {
       world.network().keepOrder();
-      SERVERS.forEach(id -> add(id, boot -> server(boot, tuning)));
+      SERVERS.forEach(id -> add(id, boot -> stallable(server(boot, tuning))));
       add(CLIENT, _ -> client);
       world.machines().forEach(Machine::boot);
       world.observe(this);
@@ -113,6 +121,76 @@ final class NearbyCountsTest {
               NodeAssemblyFactory.HOST,
               boot.chance(),
               boot.now());
+    }
+
+    private Node stallable(Node server) {
+      return new ForwardingNode() {
+        @Override
+        public Node node() {
+          return server;
+        }
+
+        @Override
+        public void step(Input input, Now now, Effects out) {
+          if (!(isStalled
+              && input instanceof Input.Deliver deliver
+              && deliver.message() instanceof PaxosMessage m
+              && m.shard().number() == 4)) {
+            server.step(input, now, out);
+          }
+        }
+
+        @Override
+        public void finish(Now now, Effects out) {
+          server.finish(now, out);
+        }
+      };
+    }
+
+    /// Starts transfers, puts and strict gets on all shards together, every 20 ms. Returns the
+    /// total latency of those that do not use the last shard.
+    long latencyBesideLastShard() {
+      reset();
+      long[] total = {0};
+      int[] pending = {0};
+      for (int round = 0; round < 15; round++) {
+        long start = world.nowMicros();
+        for (int shard = 1; shard <= 4; shard++) {
+          boolean isMeasured = shard < 4;
+          Consumer<TxnResult> done =
+              result -> {
+                if (isMeasured) {
+                  assertInstanceOf(TxnEnd.Committed.class, result.end());
+                  total[0] += world.nowMicros() - start;
+                  pending[0]--;
+                } else {
+                  commits++;
+                }
+              };
+          pending[0] += isMeasured ? 3 : 0;
+          Key own = Key.utf8(shard + "put" + round);
+          Key shared = Key.utf8("1transfer" + round + "/" + shard);
+          TxnOptions options = TxnOptions.within(10 * SECONDS);
+          client.session.transact(options, putting(List.of(own)), done);
+          client.session.transact(options, putting(List.of(shared, own.next())), done);
+          Key unwritten = Key.utf8(shard + "get");
+          client.session.transact(
+              options.reading(TxnOptions.Reads.STRICT),
+              attempt -> attempt.get(unwritten, _ -> attempt.commit()),
+              done);
+        }
+        world.machine(CLIENT).arrive(new Input.Tick());
+        run(20_000);
+      }
+      assertEquals(0, pending[0]);
+      return total[0];
+    }
+
+    private static TxnBody putting(List<Key> keys) {
+      return attempt -> {
+        keys.forEach(key -> attempt.put(key, VALUE));
+        attempt.commit();
+      };
     }
 
     private void run(long micros) {
@@ -188,7 +266,7 @@ final class NearbyCountsTest {
       messages += SERVERS.contains(from) && !from.equals(to) ? 1 : 0;
       if (message instanceof PaxosMessage.Accept accept) {
         long clockMillis = (epochMicros + world.nowMicros()) / 1_000;
-        for (var entry : accept.entries()) {
+        for (var entry : accept.entries().stream().flatMap(e -> e.unbatched().stream()).toList()) {
           if (entry.command() instanceof Command.OnePhase commit) {
             leadMillisMax = Math.max(leadMillisMax, commit.ts().millis() - clockMillis);
           }
@@ -222,10 +300,21 @@ final class NearbyCountsTest {
   }
 
   @Test
-  void concurrentTransfersShareTheRecordsOfTheirDecisions() {
+  void concurrentTransfersShareRecords() {
     var cluster = new Cluster(Tuning.DEFAULT);
     cluster.transfer(64, 30);
-    cluster.assertAtMost(7, cluster.records, "records per transfer");
+    cluster.assertAtMost(3.5, cluster.records, "records per transfer");
+  }
+
+  @Test
+  void aStalledShardDelaysNoTransactionThatDoesNotUseIt() {
+    long healthy = new Cluster(Tuning.DEFAULT).latencyBesideLastShard();
+    var cluster = new Cluster(Tuning.DEFAULT);
+    cluster.isStalled = true;
+    long stalled = cluster.latencyBesideLastShard();
+    // The simulated disks and processors take random times.
+    assertTrue(stalled <= healthy * 1.1, stalled + " against " + healthy);
+    assertEquals(0, cluster.commits, "transactions that have ended in the stalled shard");
   }
 
   @Test
