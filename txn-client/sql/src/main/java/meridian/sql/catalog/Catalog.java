@@ -187,7 +187,8 @@ public record Catalog(
   public Catalog with(Definition definition) {
     var changed = new TreeMap<>(definitions);
     changed.put(definition.number(), definition);
-    return new Catalog(version, Math.max(numberLast, definition.number()), changed, extent);
+    long last = Temporary.has(definition.number()) ? numberLast : Math.max(numberLast, definition.number());
+return new Catalog(version, last, changed, extent);
   }
 
   public Catalog mapTables(UnaryOperator<TableDefinition> change) {
@@ -306,10 +307,18 @@ public record Catalog(
     return nextVersion(withRelations(named, numberLast));
   }
 
-  /// Makes an edited copy of this catalog its next version.
+  /// Makes an edited copy of this catalog its next version. An edit of only [Temporary] definitions
+  /// keeps the version.
   ///
   /// @throws MissingDefinitions if the edit might be another with all definitions
   public Catalog nextVersion(Catalog edited) {
+    Catalog stored = Temporary.without(this);
+    Catalog wanted = Temporary.without(edited);
+    boolean isPrivate = !Temporary.in(this).equals(Temporary.in(edited)) && stored.definitions.equals(wanted.definitions);
+    return Temporary.with(isPrivate ? stored : stored.nextStoredVersion(wanted), Temporary.in(edited));
+  }
+
+  private Catalog nextStoredVersion(Catalog edited) {
     if (!extent.isWhole()) {
       require(CatalogIndex.requiredBy(this, edited));
     }

@@ -35,7 +35,11 @@ public record TableDefinition(
     /// From the query of a materialized view; see [MaterializedViews].
     MATERIALIZED,
     /// A materialized view WITH NO DATA, which cannot be read.
-    UNPOPULATED
+    UNPOPULATED,
+    /// A temporary table with ON COMMIT DELETE ROWS.
+    DELETED_ON_COMMIT,
+    /// A temporary table with ON COMMIT DROP.
+    DROPPED_ON_COMMIT
   }
 
   public TableDefinition {
@@ -400,7 +404,11 @@ public record TableDefinition(
   }
 
   public boolean isMaterializedView() {
-    return contents != Contents.WRITTEN;
+    return contents == Contents.MATERIALIZED || contents == Contents.UNPOPULATED;
+  }
+
+  public boolean isTemporary() {
+    return Temporary.has(number);
   }
 
   public TableDefinition holding(Contents other) {

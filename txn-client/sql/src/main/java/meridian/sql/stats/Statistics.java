@@ -1,5 +1,6 @@
 package meridian.sql.stats;
 
+import meridian.sql.catalog.Temporary;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -179,9 +180,10 @@ public final class Statistics {
     }
   }
 
-  /// A sample of rows from several tablespaces could be stored in none of them.
+  /// A sample of rows from several tablespaces could be stored in none of them, and the store has no
+  /// rows of a temporary table.
   private static boolean canHave(TableKeys keys) {
-    return keys.placement() instanceof Placement.Copies;
+    return keys.placement() instanceof Placement.Copies && !Temporary.has(keys.table());
   }
 
   private void analyze(Database session, TableKeys keys, long rowsMax, long bytesMax) {

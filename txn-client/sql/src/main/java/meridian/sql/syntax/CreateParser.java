@@ -9,32 +9,28 @@ import meridian.sql.syntax.SchemaStatement.Kind;
 
 /// Parses CREATE, from after that word.
 record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
-  private static final Set<String> TEMPORARY = Token.words("TEMP TEMPORARY LOCAL GLOBAL");
+  private static final Set<Kind> MAY_BE_TEMPORARY = EnumSet.of(Kind.TABLE, Kind.VIEW, Kind.SEQUENCE);
   private static final Set<Kind> REPLACEABLE = EnumSet.of(Kind.VIEW, Kind.FUNCTION, Kind.TRIGGER);
 
   Statement statement() {
     boolean replaces = in.take("OR", "REPLACE");
-    if (in.peek().isAny(TEMPORARY)) {
-      throw SqlError.unsupported(
-              "CREATE TEMPORARY", "there are no temporary tables or other temporary objects")
-          .at(in.offset());
-    }
-    if (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE")) {
-      in.take("UNLOGGED");
-    }
+    boolean isTemporary = isTemporary(in);
+if (!isTemporary && (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE"))) {
+  in.take("UNLOGGED");
+}
     boolean isUnique = in.peek(1).is("INDEX") && in.take("UNIQUE");
     Kind kind = common.kind("CREATE");
-    if (replaces && !REPLACEABLE.contains(kind)) {
+    if ((replaces && !REPLACEABLE.contains(kind)) || (isTemporary && !MAY_BE_TEMPORARY.contains(kind))) {
       throw in.unexpected();
     }
     return switch (kind) {
-      case TABLE, MATERIALIZED_VIEW -> table(kind);
-      case VIEW -> view(replaces);
+      case TABLE, MATERIALIZED_VIEW -> table(kind, isTemporary);
+      case VIEW -> view(replaces, isTemporary);
       case INDEX -> index(isUnique);
       case SEQUENCE -> {
         boolean ifNotExists = ifNotExists();
         yield new SchemaStatement.CreateSequence(
-            in.qualifiedName(), ifNotExists, new SequenceParser(in).all());
+            name(in, isTemporary), ifNotExists, new SequenceParser(in).all());
       }
       case SCHEMA -> schema();
       case EXTENSION -> extension();
@@ -50,13 +46,25 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     };
   }
 
-  private boolean ifNotExists() {
+  static boolean isTemporary(Tokens in) {
+    return !in.takeAny("TEMP", "TEMPORARY", "LOCAL TEMP", "LOCAL TEMPORARY", "GLOBAL TEMP", "GLOBAL TEMPORARY").isEmpty();
+  }
+
+  /// Reads the name of a new relation.
+  static List<String> name(Tokens in, boolean isTemporary) {
+    int at = in.offset();
+    List<String> name = in.qualifiedName();
+    if (isTemporary && name.size() > 1 && !name.get(name.size() - 2).startsWith("pg_temp")) {
+      throw new SqlError("42P16", "cannot create temporary relation in non-temporary schema").at(at);
+    }
+    return isTemporary && name.size() == 1 ? List.of("pg_temp", name.getFirst()) : name;
+  }
+
+private boolean ifNotExists() {
     return in.take("IF", "NOT", "EXISTS");
   }
 
-  private Statement table(Kind kind) {
-    boolean ifNotExists = ifNotExists();
-    List<String> name = in.qualifiedName();
+  private Statement table(Kind kind, boolean isTemporary) { boolean ifNotExists = ifNotExists(); List<String> name = name(in, isTemporary);
     in.refuse("OF", "list the columns");
     boolean hasElements =
         kind == Kind.TABLE
@@ -68,16 +76,19 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
             hasElements ? in.enclosedList(common.elements()::element) : List.of());
     List<String> columns = hasElements ? List.of() : in.names();
     List<PlacementClause> placement = placement(elements);
+Optional<SchemaStatement.OnCommit> onCommit = kind == Kind.TABLE && in.take("ON", "COMMIT")
+  ? Optional.of(SchemaStatement.OnCommit.valueOf(in.expectAny("PRESERVE ROWS", "DELETE ROWS", "DROP").replace(' ', '_'))) : Optional.empty();
+in.after("TABLESPACE", in::name).map(PlacementClause.InTablespace::new).ifPresent(placement::add);
     if (hasElements) {
-      return new SchemaStatement.CreateTable(name, ifNotExists, elements, placement);
+      return new SchemaStatement.CreateTable(name, ifNotExists, elements, placement, onCommit);
     }
     in.expect("AS");
     in.refuse("EXECUTE", "write the query");
     return new SchemaStatement.CreateFromQuery(
-        kind, name, ifNotExists, columns, placement, query(), common.hasData());
+        kind, name, ifNotExists, columns, placement, onCommit, query(), common.hasData());
   }
 
-  /// Reads the clauses after a table's columns.
+  /// Reads the clauses between a table's columns and ON COMMIT.
   ///
   /// @param elements receives the primary key that a dump gives as parameters, because its rows
   ///   need that key to find their tablespaces
@@ -115,10 +126,6 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
               key.subList(1, key.size()),
               TableElement.IndexOptions.NONE));
     }
-    in.refuse("ON COMMIT", "there are no temporary tables");
-    in.after("TABLESPACE", in::name)
-        .map(PlacementClause.InTablespace::new)
-        .ifPresent(placement::add);
     return placement;
   }
 
@@ -128,8 +135,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     return in.textSince(start);
   }
 
-  private Statement view(boolean replaces) {
-    List<String> name = in.qualifiedName();
+  private Statement view(boolean replaces, boolean isTemporary) { List<String> name = name(in, isTemporary);
     List<String> columns = in.names();
     common.elements().ignoredParameters();
     in.expect("AS");

@@ -45,22 +45,23 @@ public sealed interface SchemaStatement extends Statement {
     }
   }
 
-  /// CREATE TABLE with columns.
+  /// What the end of each transaction does to a temporary table.
+  enum OnCommit { PRESERVE_ROWS, DELETE_ROWS, DROP }
+
+  /// CREATE TABLE with columns. The name of a temporary relation has the schema `pg_temp`.
   record CreateTable(
       List<String> name,
       boolean ifNotExists,
-      List<TableElement> elements,
-      List<PlacementClause> placement)
+      List<TableElement> elements, List<PlacementClause> placement, Optional<OnCommit> onCommit)
       implements SchemaStatement {}
 
-  /// CREATE TABLE AS, or CREATE MATERIALIZED VIEW.
+  /// CREATE TABLE AS, SELECT INTO, or CREATE MATERIALIZED VIEW.
   record CreateFromQuery(
       Kind kind,
       List<String> name,
       boolean ifNotExists,
       List<String> columns,
-      List<PlacementClause> placement,
-      String query,
+      List<PlacementClause> placement, Optional<OnCommit> onCommit, String query,
       boolean hasData)
       implements SchemaStatement {}
 

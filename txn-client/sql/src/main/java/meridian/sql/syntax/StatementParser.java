@@ -12,7 +12,8 @@ public final class StatementParser {
   private static final Set<String> CHANGES = Token.words("INSERT UPDATE DELETE MERGE");
   private static final Set<String> QUERIES = Token.words("SELECT WITH VALUES TABLE (");
 
-  private static final Set<String> SESSION_VERBS =
+  private static final Set<String> AFTER_ITEMS = Token.words("INTO FROM WHERE UNION EXCEPT INTERSECT INSERT MERGE UPDATE DELETE");
+private static final Set<String> SESSION_VERBS =
       Token.words(
           """
           SET RESET SHOW LISTEN UNLISTEN NOTIFY LOCK DO CALL PREPARE EXECUTE DEALLOCATE DECLARE FETCH
@@ -123,12 +124,39 @@ public final class StatementParser {
     if (SchemaParser.isNext(in)) {
       return new SchemaParser(in, queries).statement();
     }
-    return in.peek().isAny(QUERIES) || in.peek().isAny(CHANGES)
+    Optional<Statement> selectInto = in.is("SELECT") || in.is("WITH") ? selectInto() : Optional.empty();
+if (selectInto.isPresent()) {
+  return selectInto.get();
+}
+return in.peek().isAny(QUERIES) || in.peek().isAny(CHANGES)
         ? data()
         : new ControlParser(in).statement().orElseGet(this::ofSession);
   }
 
-  private Statement ofSession() {
+  /// Reads SELECT INTO as CREATE TABLE AS, if the first SELECT outside all parentheses has INTO.
+  private Optional<Statement> selectInto() {
+    int start = in.index();
+    for (boolean isLabel = false; !in.isAtEnd() && (isLabel || !in.peek().isAny(AFTER_ITEMS)); ) {
+      isLabel = in.is("AS") || in.is(".") || in.is("DISTINCT", "FROM");
+      if (in.is("(") && in.afterGroup(0).category() == Category.END) {
+  break; // The parenthesis may not be closed, which the parser of the query reports.
+}
+in.skip(); }
+    if (!in.is("INTO")) {
+      in.seek(start);
+      return Optional.empty();
+    }
+    String head = in.textSince(start);
+    in.next();
+    boolean isTemporary = in.peek(1).category() != Category.END && !in.peek(1).isAny(AFTER_ITEMS) && CreateParser.isTemporary(in);
+    in.takeAny("UNLOGGED TABLE", "UNLOGGED", "TABLE");
+    List<String> name = CreateParser.name(in, isTemporary);
+    String query = head + " " + in.rest();
+    var _ = locatedQuery(query);
+    return Optional.of(new SchemaStatement.CreateFromQuery(SchemaStatement.Kind.TABLE, name, false, List.of(), List.of(), Optional.empty(), query, true));
+  }
+
+private Statement ofSession() {
     if (!in.peek().isAny(SESSION_VERBS)) {
       throw in.expected("a statement");
     }

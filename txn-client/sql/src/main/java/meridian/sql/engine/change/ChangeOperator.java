@@ -103,7 +103,10 @@ final class ChangeOperator {
     /// Takes the rows of another source.
     Run(Operator input, Frame frame, AfterEvents after, Consumer<@Nullable Object[]> returned) {
       var context = (StorageContext) frame.context();
-      if (context.storage().isReadOnly()) {
+      if (context.storage().isReadOnly() && table.isTemporary()) {
+  throw SqlError.unsupported("changing a temporary table in a read-only transaction", "make the transaction READ WRITE");
+}
+if (context.storage().isReadOnly()) {
         throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
             "cannot execute %s in a read-only transaction", change.command());
       }
@@ -112,7 +115,7 @@ final class ChangeOperator {
       this.returned = returned;
       this.changes = new TableChanges(table, context.storage(), context, after);
       events.forEach(changes::begin);
-      if (isKeyed) {
+      if (isKeyed && !table.isTemporary()) {
         context.storage().expectKeyedWrite();
       }
       this.rows = input.open(frame);

@@ -278,7 +278,8 @@ record Constraints(Draft draft) {
                     draft.naming().constraint(draft.names().of(table), written.columns(), "fkey"));
     draft.naming().requireFreeConstraint(table, name);
     TableDefinition parent = draft.lookup().table(written.parent());
-    List<Integer> places = Lookup.places(table, written.columns());
+    checkPersistence(table, parent);
+List<Integer> places = Lookup.places(table, written.columns());
     List<Integer> parentPlaces =
         written.parentColumns().isEmpty()
             ? parent
@@ -319,7 +320,16 @@ record Constraints(Draft draft) {
     draft.edit(table.number(), old -> old.plus(key));
   }
 
-  /// Returns the key on some columns. A unique index gets a constraint that users do not see.
+  private static void checkPersistence(TableDefinition child, TableDefinition parent) {
+    if (child.isTemporary() != parent.isTemporary()) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error("constraints on %1$s tables may reference only %1$s tables", child.isTemporary() ? "temporary" : "permanent");
+    }
+    if (parent.contents() == TableDefinition.Contents.DELETED_ON_COMMIT && child.contents() == TableDefinition.Contents.WRITTEN) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error("unsupported ON COMMIT and foreign key combination");
+    }
+  }
+
+/// Returns the key on some columns. A unique index gets a constraint that users do not see.
   private Unique referenced(TableDefinition parent, List<Integer> places) {
     IndexDefinition index =
         parent.indexes().stream()

@@ -1,5 +1,8 @@
 package meridian.sql.engine.define;
 
+import java.util.stream.LongStream;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,7 +101,26 @@ final class Draft {
     return stored().numberLast() + 1;
   }
 
-  TableDefinition table(long number) {
+  /// Like [#nextNumber()], for an object that is temporary if its schema is.
+  long nextNumber(QualifiedName name) {
+    return Temporary.has(name) ? nextTemporaryNumber() : nextNumber();
+  }
+
+  /// Like [#nextNumber()], for an object that is temporary if another one is.
+  long nextNumberBeside(long other) {
+    return Temporary.has(other) ? nextTemporaryNumber() : nextNumber();
+  }
+
+  /// These numbers are used again, because a session may create any number of temporary tables.
+  private long nextTemporaryNumber() {
+    long first = Temporary.first(stored().database());
+    return LongStream.range(first, first + Temporary.COUNT_MAX)
+        .filter(number -> !stored().definitions().containsKey(number) && !before.stored().definitions().containsKey(number))
+        .findFirst()
+        .orElseThrow(() -> SqlState.PROGRAM_LIMIT_EXCEEDED.error("a session may have %d temporary objects: drop some", Temporary.COUNT_MAX));
+  }
+
+TableDefinition table(long number) {
     return stored().table(number).orElseThrow();
   }
 
@@ -128,7 +150,7 @@ final class Draft {
     stored().definitions().values().stream()
         .map(change)
         .forEach(one -> changed.put(one.number(), one));
-    long last = changed.keySet().stream().reduce(stored().numberLast(), Math::max);
+    long last = changed.headMap(Temporary.first(stored().database())).keySet().stream().reduce(stored().numberLast(), Math::max);
     set(new Catalog(stored().version(), last, changed, stored().extent()));
   }
 

@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.catalog.Temporary;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,6 +72,9 @@ record Lookup(Draft draft) {
     return switch (target.kind()) {
       case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE -> part(relation(name, target.kind()));
       case SCHEMA -> {
+if (Temporary.resolved(name.getFirst()).equals(Temporary.SCHEMA)) {
+  throw SqlError.unsupported("changing the temporary schema", "use DISCARD TEMP");
+}
         requireSchema(name.getFirst());
         yield named(Definition.Schema.class, name.getFirst())
             .map(Lookup::whole)
@@ -111,10 +115,10 @@ record Lookup(Draft draft) {
   }
 
   void requireSchema(String name) {
-    if (name.equals("pg_catalog") || name.equals("information_schema") || name.equals("pg_temp")) {
+    if (name.equals("pg_catalog") || name.equals("information_schema") ) {
       throw SqlError.unsupported("a schema change in " + name, "use another schema");
     }
-    if (!draft.names().hasSchema(name)) {
+    if (!draft.names().hasSchema(name) && !Temporary.resolved(name).equals(Temporary.SCHEMA)) {
       throw SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name);
     }
   }

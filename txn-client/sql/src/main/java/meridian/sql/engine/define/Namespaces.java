@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.catalog.Temporary;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
@@ -72,6 +73,9 @@ record Namespaces(Draft draft) {
             .naming()
             .created(Stream.concat(statement.schema().stream(), Stream.of(name)).toList())
             .schema();
-    draft.put(new Definition.Extension(draft.nextNumber(), name, schema));
+    if (schema.equals(Temporary.SCHEMA)) {
+  throw SqlError.unsupported("an extension in the temporary schema", "use another schema");
+}
+draft.put(new Definition.Extension(draft.nextNumber(), name, schema));
   }
 }

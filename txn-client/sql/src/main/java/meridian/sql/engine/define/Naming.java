@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.catalog.Temporary;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,8 +31,7 @@ record Naming(Draft draft) {
     String schema =
         name.size() == 2
             ? name.getFirst()
-            : draft.names().currentSchemas().stream()
-                .findFirst()
+            : draft.names().searchPath().stream().filter(one -> one.equals(Temporary.SCHEMA) || draft.names().hasSchema(one)).findFirst()
                 .orElseThrow(
                     () ->
                         SqlState.INVALID_SCHEMA_NAME.error(
@@ -39,8 +39,13 @@ record Naming(Draft draft) {
     return in(schema, name.getLast());
   }
 
-  QualifiedName in(String schema, String name) {
-    draft.lookup().requireSchema(schema);
+  /// The temporary schema is created with its first object.
+QualifiedName in(String written, String name) {
+  String schema = Temporary.resolved(written);
+  draft.lookup().requireSchema(schema);
+  if (!draft.names().hasSchema(schema)) {
+    draft.put(new Definition.Schema(Temporary.first(draft.stored().database()), schema));
+  }
     var full = new QualifiedName(schema, storable(name));
     if (!draft.stored().qualified(full.stored()).equals(full)) {
       throw SqlError.unsupported(

@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.catalog.Temporary;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -226,7 +227,10 @@ record Renames(Draft draft) {
 
   private void move(Definition definition, String schema) {
     QualifiedName name = draft.naming().in(schema, draft.names().of(definition).name());
-    if (definition instanceof Definition.Extension extension) {
+    if (Temporary.has(name) || Temporary.has(definition.number())) {
+  throw SqlState.FEATURE_NOT_SUPPORTED.error("cannot move objects into or out of temporary schemas");
+}
+if (definition instanceof Definition.Extension extension) {
       draft.put(new Definition.Extension(extension.number(), extension.name(), schema));
       return;
     }

@@ -12,7 +12,7 @@ import meridian.sql.engine.schema.StoredTexts;
 record Renumbering(long from, long to) {
   /// Returns the new number.
   static long apply(Draft draft, long number) {
-    var renumbering = new Renumbering(number, draft.nextNumber());
+    var renumbering = new Renumbering(number, draft.nextNumberBeside(number));
     draft.editAll(renumbering::apply);
     return renumbering.to;
   }

@@ -1,5 +1,7 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.engine.routine.Routine;
+import meridian.sql.engine.tree.Trigger;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +63,7 @@ record Routines(Draft draft) {
     old.ifPresent(function -> FunctionSignatures.checkReplacement(function.source(), source));
     var function =
         new Definition.Routine(
-            old.map(Definition.Routine::number).orElse(draft.nextNumber()),
+            old.map(Definition.Routine::number).orElse(draft.nextNumber(name)),
             name.stored(),
             source,
             old.map(Definition.Routine::comment).orElse(""));
@@ -110,7 +112,7 @@ record Routines(Draft draft) {
     }
     draft.put(
         new Definition.Trigger(
-            old.map(Definition.Trigger::number).orElse(draft.nextNumber()),
+            old.map(Definition.Trigger::number).orElse(draft.nextNumberBeside(table.number())),
             table.name(),
             function.number(),
             source,

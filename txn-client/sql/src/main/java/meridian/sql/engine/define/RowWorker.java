@@ -2,6 +2,7 @@ package meridian.sql.engine.define;
 
 import static java.util.Objects.requireNonNull;
 
+import meridian.sql.catalog.Temporary;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
@@ -118,7 +119,7 @@ record RowWorker(Definer.Step step) {
     Catalog catalog = step.catalog().stored();
     String table = catalog.table(number).orElseThrow().name();
     // Without such triggers, TRUNCATE does no more than the DELETE that its user may run.
-    if (catalog.all(Definition.Trigger.class).stream()
+    if (!Temporary.has(number) && catalog.all(Definition.Trigger.class).stream()
         .anyMatch(
             one ->
                 one.table().equals(table)

@@ -123,7 +123,7 @@ record SequenceEdits(Draft draft) {
     long most = options.get(Option.MAXVALUE).orElse(step > 0 ? range.most : -1);
     var sequence =
         new Sequence(
-            draft.nextNumber(),
+            draft.nextNumber(name),
             name.stored(),
             options.get(Option.START).orElse(step > 0 ? least : most),
             step,

@@ -1,5 +1,7 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.catalog.Definition;
+import java.util.Map;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -29,15 +31,15 @@ public final class SessionCatalog implements Schemas {
 
   /// @param searchPath the schemas in which to look for an unqualified name; they need not exist
   public static SessionCatalog of(Catalog stored, List<String> searchPath) {
-    return of(stored, searchPath, _ -> false);
+    return of(stored, Map.of(), searchPath, _ -> false);
   }
 
   /// @param isOwnDatabase tests whether a name may qualify a schema
   public static SessionCatalog of(
-      Catalog stored, List<String> searchPath, Predicate<String> isOwnDatabase) {
+      Catalog stored, Map<Long, Definition> temporary, List<String> searchPath, Predicate<String> isOwnDatabase) {
     return new SessionCatalog(
         new BoundCatalog(
-            new Names(new Upgrade(stored).catalog(), searchPath, isOwnDatabase),
+            new Names(TemporaryDefinitions.merged(new Upgrade(stored).catalog(), temporary), searchPath, isOwnDatabase),
             new StoredObjects()));
   }
 

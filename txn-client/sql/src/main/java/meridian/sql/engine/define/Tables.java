@@ -1,5 +1,7 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.catalog.Placement;
+import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +52,7 @@ record Tables(Draft draft) {
     }
     List<Field> fields = written.stream().map(columns::field).toList();
     Constraints.checkKeys(constraints, fields.stream().map(Field::name).toList());
-    long table = empty(name, fields, Contents.WRITTEN, statement.placement());
+    long table = empty(name, fields, contents(name, statement.onCommit()), statement.placement());
     // An expression must know which of the other columns are generated.
     written.forEach(column -> columns.declare(table, column));
     written.forEach(column -> columns.bindValue(table, column));
@@ -66,7 +68,8 @@ record Tables(Draft draft) {
     fields.forEach(field -> columns.add(new Columns(draft).definition(field, columns.size())));
     draft.naming().requireFreeRelation(name);
     draft.naming().requireFreeType(name);
-    long number = draft.nextNumber();
+    long number = draft.nextNumber(name);
+boolean isView = contents == Contents.MATERIALIZED || contents == Contents.UNPOPULATED;
     draft.put(
         new TableDefinition(
             number,
@@ -79,7 +82,7 @@ record Tables(Draft draft) {
             List.of(),
             "",
             contents,
-            new Placements(draft).ofNewTable(placement, contents != Contents.WRITTEN)));
+            Temporary.has(name) && placement.isEmpty() ? Placement.Copies.in(Placement.DEFAULT_TABLESPACE) : new Placements(draft).ofNewTable(placement, isView)));
     return number;
   }
 
@@ -96,13 +99,12 @@ record Tables(Draft draft) {
         empty(
             name,
             fields,
-            isView ? contents(statement.hasData()) : Contents.WRITTEN,
+            isView ? contents(statement.hasData()) : contents(name, statement.onCommit()),
             statement.placement());
     if (isView) {
       draft.put(
           new ViewDefinition(
-              draft.nextNumber(),
-              MaterializedViews.queryName(name.stored()),
+              draft.nextNumber(name), MaterializedViews.queryName(name.stored()),
               fields.stream().map(Field::name).toList(),
               query.stored(),
               query.relations(),
@@ -114,7 +116,18 @@ record Tables(Draft draft) {
     }
   }
 
-  private static Contents contents(boolean hasData) {
+  private static Contents contents(QualifiedName table, Optional<SchemaStatement.OnCommit> onCommit) {
+    if (onCommit.isPresent() && !Temporary.has(table)) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error("ON COMMIT can only be used on temporary tables");
+    }
+    return switch (onCommit.orElse(SchemaStatement.OnCommit.PRESERVE_ROWS)) {
+      case PRESERVE_ROWS -> Contents.WRITTEN;
+      case DELETE_ROWS -> Contents.DELETED_ON_COMMIT;
+      case DROP -> Contents.DROPPED_ON_COMMIT;
+    };
+  }
+
+private static Contents contents(boolean hasData) {
     return hasData ? Contents.MATERIALIZED : Contents.UNPOPULATED;
   }
 

@@ -53,7 +53,7 @@ record UserTypes(Draft draft) {
       throw SqlState.UNIQUE_VIOLATION.error(
           "the labels of enum \"%s\" are not distinct", name.name());
     }
-    draft.put(new Definition.EnumType(draft.nextNumber(), name.stored(), statement.labels()));
+    draft.put(new Definition.EnumType(draft.nextNumber(name), name.stored(), statement.labels()));
   }
 
   void create(SchemaStatement.CreateComposite statement) {
@@ -63,7 +63,7 @@ record UserTypes(Draft draft) {
         statement.attributes().stream().map(TableElement.Column::name).toList());
     draft.put(
         new Definition.CompositeType(
-            draft.nextNumber(),
+            draft.nextNumber(name),
             name.stored(),
             statement.attributes().stream().map(this::attribute).toList()));
   }
@@ -230,7 +230,7 @@ record UserTypes(Draft draft) {
                 });
     var domain =
         new Definition.Domain(
-            draft.nextNumber(),
+            draft.nextNumber(name),
             name.stored(),
             ColumnTypes.encoding(base.type(), base.modifier()),
             ColumnTypes.declared(base.type(), base.modifier()),

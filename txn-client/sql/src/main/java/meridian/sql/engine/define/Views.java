@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.catalog.Temporary;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,7 @@ record Views(Draft draft) {
     Normalizer.Selection query = draft.normalizer().query(statement.query());
     List<Field> fields = renamed(query.fields(), statement.columns());
     List<String> columns = fields.stream().map(Field::name).toList();
-    QualifiedName name = draft.naming().created(statement.name());
+    QualifiedName name = name(statement.name(), query.relations());
     Optional<ViewDefinition> old =
         draft
             .names()
@@ -59,7 +60,7 @@ record Views(Draft draft) {
     }
     draft.put(
         new ViewDefinition(
-            old.map(ViewDefinition::number).orElse(draft.nextNumber()),
+            old.map(ViewDefinition::number).orElse(draft.nextNumber(name)),
             name.stored(),
             columns,
             query.stored(),
@@ -68,7 +69,20 @@ record Views(Draft draft) {
             List.of()));
   }
 
-  private void checkReplacement(ViewDefinition old, List<Field> fields, List<Long> relations) {
+  /// A view that reads a temporary relation is temporary itself.
+  private QualifiedName name(List<String> written, List<Long> relations) {
+    QualifiedName name = draft.naming().created(written);
+    if (Temporary.has(name) || relations.stream().noneMatch(Temporary::has)) {
+      return name;
+    }
+    draft.notice("view \"" + name.name() + "\" will be a temporary view");
+    if (written.size() > 1) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error("cannot create temporary relation in non-temporary schema");
+    }
+    return draft.naming().in(Temporary.SCHEMA, name.name());
+  }
+
+private void checkReplacement(ViewDefinition old, List<Field> fields, List<Long> relations) {
     // The types of a view that could not be translated are unknown, and replacing it is the remedy.
     boolean keepsColumns =
         StoredSql.isCurrent(old.query())

@@ -212,7 +212,8 @@ final class CatalogFunctions {
   }
 
   /// Tools ask about these for every database. The answers are PostgreSQL's for one that has no
-  /// partitions, operator families, statistics objects, publications, standby or temporary tables.
+  /// partitions, operator families, statistics objects, publications or standby, and no other
+  /// session with temporary tables.
   private static void declareAbsentFeatures(Rows rows) {
     rows.function(
             "pg_get_partkeydef pg_get_statisticsobjdef pg_get_statisticsobjdef_columns pg_get_function_sqlbody",
@@ -228,7 +229,7 @@ final class CatalogFunctions {
     rows.function("pg_is_in_recovery")
         .computes(BOOL, _ -> false)
         .volatility(Overload.Volatility.VOLATILE);
-    rows.function("pg_my_temp_schema").computes(OID, _ -> 0).stable();
+    rows.function("pg_my_temp_schema").computes(OID, call -> objects(call).find(Kind.SCHEMA, "pg_temp_1", call.context()).orElse(0)).stable();
     rows.function("pg_is_other_temp_schema", OID).returns(BOOL, _ -> false).stable();
     rows.function("pg_tablespace_location", OID).returns(TEXT, _ -> "").stable();
   }

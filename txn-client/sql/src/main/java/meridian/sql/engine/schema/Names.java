@@ -1,5 +1,6 @@
 package meridian.sql.engine.schema;
 
+import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ public final class Names {
   public Names(Catalog stored, List<String> searchPath, Predicate<String> isOwnDatabase) {
     this.isOwnDatabase = isOwnDatabase;
     this.stored = stored;
-    this.searchPath = List.copyOf(searchPath);
+    this.searchPath = searchPath.stream().map(Temporary::resolved).toList();
     stored.all(Definition.Schema.class).forEach(schema -> schemas.add(schema.name()));
     stored.definitions().values().forEach(this::add);
   }
@@ -133,7 +134,7 @@ public final class Names {
   }
 
   public boolean hasSchema(String name) {
-    return schemas.contains(name);
+    return schemas.contains(Temporary.resolved(name));
   }
 
   /// Returns the schemas of the search path that exist.
@@ -147,7 +148,7 @@ public final class Names {
   }
 
   public Optional<Entry> relation(List<String> name) {
-    return candidates(name).flatMap(one -> relation(one).stream()).findFirst();
+    return candidates(name, true).flatMap(one -> relation(one).stream()).findFirst();
   }
 
   /// Returns an enum, a domain, or the table or view whose rows have a type.
@@ -159,7 +160,7 @@ public final class Names {
   }
 
   public Optional<Definition> type(List<String> name) {
-    return candidates(name).flatMap(one -> type(one).stream()).findFirst();
+    return candidates(name, true).flatMap(one -> type(one).stream()).findFirst();
   }
 
   public List<Definition.Routine> functions(QualifiedName name) {
@@ -170,14 +171,13 @@ public final class Names {
   /// same parameters.
   public List<Definition.Routine> functions(List<String> name) {
     var byTypes = new LinkedHashMap<List<String>, Definition.Routine>();
-    candidates(name)
-        .flatMap(one -> functions(one).stream())
+    candidates(name, false).flatMap(one -> functions(one).stream())
         .forEach(one -> byTypes.putIfAbsent(one.source().types(), one));
     return List.copyOf(byTypes.values());
   }
 
   private void requireLoaded(QualifiedName name) {
-    if (!stored.extent().isWhole() && hasSchema(name.schema())) {
+    if (!stored.extent().isWhole() && hasSchema(name.schema()) && !Temporary.has(name)) {
       stored.require(Extent.ofNames(List.of(name.stored())));
     }
   }
@@ -192,12 +192,20 @@ public final class Names {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "cross-database references are not implemented: %s", String.join(".", name));
     }
-    return name.size() == 3 ? name.subList(1, 3) : name;
+    return name.size() < 2 ? name : List.of(Temporary.resolved(name.get(name.size() - 2)), name.getLast());
   }
 
-  private Stream<QualifiedName> candidates(List<String> written) {
+  /// Whether the temporary schema exists, and precedes the search path because that does not name it.
+  public boolean searchesTemporaryFirst() {
+    return schemas.contains(Temporary.SCHEMA) && !searchPath.contains(Temporary.SCHEMA);
+  }
+
+  /// @param mayBeTemporary false for a function, which is found there only by a qualified name
+private Stream<QualifiedName> candidates(List<String> written, boolean mayBeTemporary) {
     List<String> name = local(written);
-    return (name.size() == 2 ? Stream.of(name.getFirst()) : searchPath.stream())
+    Stream<String> path = !mayBeTemporary ? searchPath.stream().filter(schema -> !schema.equals(Temporary.SCHEMA))
+  : searchesTemporaryFirst() ? Stream.concat(Stream.of(Temporary.SCHEMA), searchPath.stream()) : searchPath.stream();
+return (name.size() == 2 ? Stream.of(name.getFirst()) : path)
         .map(schema -> new QualifiedName(schema, name.getLast()));
   }
 }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.schema;
 
+import meridian.sql.catalog.Temporary;
 import java.util.Optional;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
@@ -14,11 +15,16 @@ public final class Oids {
   /// The offset in its block of a relation's row type, which its array type follows.
   private static final int ROW_TYPE = 510;
 
-  private Oids() {}
+  /// The first block of the temporary definitions.
+  private static final int TEMPORARY_BLOCK = 2_000_000;
+
+private Oids() {}
 
   public static int of(Definition definition) {
     long number = definition.number();
-    return (int) (FIRST + (number - DatabaseId.of(number).base()) * PER_DEFINITION);
+    DatabaseId database = DatabaseId.of(number);
+long block = Temporary.has(number) ? TEMPORARY_BLOCK + number - Temporary.first(database) : number - database.base();
+return (int) (FIRST + block * PER_DEFINITION);
   }
 
   /// Returns the oid of an enum, a domain or a relation's row type. That of its array is one more.
@@ -29,9 +35,8 @@ public final class Oids {
   /// Returns the definition whose block has an oid.
   public static Optional<Definition> owner(Catalog stored, int oid) {
     long offset = Integer.toUnsignedLong(oid) - FIRST;
-    return offset < 0
-        ? Optional.empty()
-        : Optional.ofNullable(
-            stored.definitions().get(stored.database().base() + offset / PER_DEFINITION));
+    long block = offset / PER_DEFINITION;
+return offset < 0 ? Optional.empty() : Optional.ofNullable(stored.definitions().get(stored.database().base() + block))
+  .or(() -> Optional.ofNullable(Temporary.in(stored).get(Temporary.first(stored.database()) + block - TEMPORARY_BLOCK)));
   }
 }

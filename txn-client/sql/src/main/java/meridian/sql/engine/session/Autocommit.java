@@ -65,7 +65,7 @@ record Autocommit(Environment environment) {
         tx -> {
           restoreSettings.run();
           dropNotices.run();
-          var state = new TransactionState(portal.time, catalog);
+          var state = new TransactionState(portal.time, catalog, environment.temporary);
           begin.accept(tx, state);
           Optional<Transaction> writer = isReadOnly ? Optional.empty() : Optional.of(tx);
           var runner = new StatementRunner(environment, state, tx, writer, isolation);
@@ -151,7 +151,7 @@ record Autocommit(Environment environment) {
                 how,
                 tx -> {
                   dropNotices.run();
-                  var state = new TransactionState(portal.time, catalog);
+                  var state = new TransactionState(portal.time, catalog, environment.temporary);
                   var runner =
                       new StatementRunner(
                           environment, state, tx, Optional.empty(), Optional.empty());

@@ -1,5 +1,8 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.catalog.Definition;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import meridian.client.Database;
@@ -32,7 +35,10 @@ final class Catalogs {
   /// loading all definitions again, so they justify forgetting those that they do not need.
   private static final int CHANGES_PER_NARROWING = 32;
 
-  private record Bound(Catalog stored, String searchPath, Schemas schemas) {}
+  /// A function can have a search path of its own, so a statement may alternate between several.
+private static final int PATHS_MAX = 8;
+
+private record Bound(Catalog stored, Map<Long, Definition> temporary, Map<String, Schemas> byPath) {}
 
   private final Environment environment;
   private final Database kv;
@@ -138,7 +144,7 @@ final class Catalogs {
 
   /// Forgets the definitions that a transaction does not need for its commit, or for `currval`.
   Catalog narrow(TransactionState state, ReadTransaction tx) {
-    if (state.deferred.isEmpty()) {
+    if (state.deferred.isEmpty() && state.temporary.isEmpty()) {
       changes = 0;
       wanted =
           Extent.COMMON
@@ -193,18 +199,16 @@ final class Catalogs {
 
   /// Returns the same instance for as long as the catalog and the path stay the same.
   @SuppressWarnings("ReferenceEquality") // Two uncommitted catalogs can have one version.
-  Schemas schemas(Catalog stored, String searchPath) {
-    if (bound == null || bound.stored() != stored || !bound.searchPath().equals(searchPath)) {
-      bound =
-          new Bound(
-              stored,
-              searchPath,
-              SessionCatalog.of(
-                  stored,
-                  environment.schemasOf(searchPath),
-                  name -> name.equals(environment.databaseName())));
-    }
-    return bound.schemas();
+  Schemas schemas(Catalog stored, Map<Long, Definition> temporary, String searchPath) {
+  if (bound == null || bound.stored() != stored || bound.temporary() != temporary || bound.byPath().size() > PATHS_MAX) {
+    bound = new Bound(stored, temporary, new HashMap<>());
+  }
+  Schemas known = bound.byPath().get(searchPath);
+  if (known == null) {
+    known = SessionCatalog.of(stored, temporary, environment.schemasOf(searchPath), name -> name.equals(environment.databaseName()));
+    bound.byPath().put(searchPath, known);
+  }
+  return known;
   }
 
   /// Makes all statements plan again.

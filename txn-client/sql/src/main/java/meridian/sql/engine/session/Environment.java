@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.catalog.Temporary;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,6 +59,10 @@ final class Environment {
   final SharedSequences sequences;
   final AdvisoryLocks locks;
   final Listener listener;
+private final TemporaryMemory temporaryMemory = new TemporaryMemory();
+
+/// The temporary objects as the last transaction has left them.
+final Temporaries temporary = new Temporaries(temporaryMemory);
 
   /// What the servers have reported about each user's rights during the present statement.
   final Map<String, UserRights> rights = new HashMap<>();
@@ -191,7 +196,7 @@ final class Environment {
   /// Returns a context with the latest committed definitions.
   Planning current() {
     catalogs.refreshWhole();
-    return new Planning(this, new TransactionState(statementTime, catalogs.confirmed()));
+    return new Planning(this, new TransactionState(statementTime, catalogs.confirmed(), temporary));
   }
 
   /// Runs a statement, and repeats it after each wait for an advisory lock. The wait is outside the
@@ -309,19 +314,25 @@ final class Environment {
   void endTransaction() {
     settings.endTransaction();
     listener.endTransaction();
+if (!temporary.isEmpty()) {
+  temporary.endTransaction(catalogs.cached());
+}
+temporaryMemory.shrinkTo(temporary.rows.bytes());
     locks.keepTransactionHolds(0);
   }
 
   /// Does its part of DISCARD ALL.
   void discard() {
     settings.resetAll();
+temporary.discard(catalogs.cached());
     drawn.clear();
     listener.unlisten(Optional.empty());
     locks.unlockAll();
   }
 
   void close() {
-    listener.close();
+    temporaryMemory.shrinkTo(0);
+listener.close();
     locks.close();
   }
 
@@ -351,7 +362,9 @@ final class Environment {
 
   /// Takes over what a transaction has learned or changed, once it has committed.
   void committed(TransactionState transaction) {
-    transaction.counters.keySet().forEach(sequences::discard);
+    temporary.restore(transaction.temporary);
+temporary.counters.putAll(transaction.counters.tailMap(Temporary.first(options.database())));
+transaction.counters.keySet().forEach(sequences::discard);
     transaction.drops.forEach(sequences::discard);
     catalogs.adopt(transaction.catalog);
     if (transaction.hasDefined) {

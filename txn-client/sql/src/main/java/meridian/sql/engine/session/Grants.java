@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -171,7 +172,10 @@ record Grants(Database kv, Planning context) {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "\"%s\" is not a %s", name.getLast(), isSequence ? "sequence" : "table");
     }
-    List<Key> prefixes = prefixes(found.definition());
+    if (Temporary.has(found.name())) {
+  throw SqlError.unsupported("a privilege on a temporary object", "only its session can use it");
+}
+List<Key> prefixes = prefixes(found.definition());
     if (prefixes.isEmpty()) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "%s has no privileges of its own: name the tables that it reads", name.getLast());
@@ -217,6 +221,7 @@ record Grants(Database kv, Planning context) {
   /// because inserting or importing rows writes those keys.
   static List<Key> prefixes(Definition.Named named) {
     return switch (named) {
+case Definition.Named _ when Temporary.has(named.number()) -> List.of();
       case TableDefinition table ->
           SqlKeyLayout.grantPrefixes(table.number(), table.columnSequences());
       case Definition.Sequence sequence -> List.of(SqlKeyLayout.counter(sequence.number()));

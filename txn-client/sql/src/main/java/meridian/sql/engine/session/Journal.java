@@ -185,7 +185,7 @@ final class Journal {
     rewindLocks.run();
     environment.drawn.clear();
     environment.drawn.putAll(drawnBefore);
-    var state = new TransactionState(time, environment.catalogs.confirmed());
+    var state = new TransactionState(time, environment.catalogs.confirmed(), environment.temporary);
     Transaction.Mark start = tx.mark();
     var savepoints = new ArrayList<Runnable>();
     for (Entry entry : entries) {

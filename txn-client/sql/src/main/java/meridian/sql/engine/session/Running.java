@@ -1,5 +1,8 @@
 package meridian.sql.engine.session;
 
+import java.util.Map;
+import meridian.sql.catalog.Temporary;
+import meridian.sql.engine.define.TemporaryDefinitions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -154,11 +157,34 @@ final class Running extends Planning implements Definer.Step {
         && CatalogFence.raiseIfEmpty(environment.kv, tx, state.catalog.database())) {
       state.catalog = environment.catalogs.read(tx);
     }
-    return work.apply(nested());
+    Map<Long, Definition> temporary = state.temporary.definitions();
+T result = work.apply(nested());
+state.temporary.sweep(temporary);
+return result;
   }
 
   @Override
   public void define(Catalog changed) {
+    Catalog before = catalog().stored();
+    TemporaryDefinitions.check(before, changed);
+    // A new object can have the number of one that the session's catalog has left out.
+    Map<Long, Definition> earlier = state.temporary.definitions();
+    state.temporary.define(before);
+    state.temporary.sweep(earlier);
+    state.temporary.define(changed);
+    for (Definition one : Temporary.in(changed).values()) {
+      if (one instanceof Definition.Sequence && !before.definitions().containsKey(one.number())) {
+        state.restart(one.number(), 0);
+        environment.drawn.remove(one.number());
+      }
+    }
+    if (changed.version() != before.version()) {
+      store(Temporary.without(changed));
+    }
+    state.deferred.requireIntact(catalog());
+  }
+
+  private void store(Catalog changed) {
     Catalog before = state.catalog;
     state.catalog = FormatGate.store(environment.kv, transaction(), before, changed);
     if (!before.former().isEmpty() && state.catalog.former().isEmpty()) {
@@ -180,7 +206,6 @@ final class Running extends Planning implements Definer.Step {
             number ->
                 !before.definitions().containsKey(number) && !state.counters.containsKey(number))
         .forEach(number -> state.restart(number, 0));
-    state.deferred.requireIntact(catalog());
   }
 
   @Override
@@ -191,7 +216,7 @@ final class Running extends Planning implements Definer.Step {
   /// The transaction reads the stored counter, and so conflicts with any later reservation.
   @Override
   public long taken(Definition.Sequence sequence) {
-    Long own = state.counters.get(sequence.number());
+    Long own = state.counters.getOrDefault(sequence.number(), state.temporary.counters.get(sequence.number()));
     return own != null
         ? own
         : transaction()

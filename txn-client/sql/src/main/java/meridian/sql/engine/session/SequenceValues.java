@@ -1,5 +1,7 @@
 package meridian.sql.engine.session;
 
+import java.util.Map;
+import meridian.sql.catalog.Temporary;
 import java.math.BigInteger;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,6 +65,9 @@ record SequenceValues(
   }
 
   private long reserve(Definition.Sequence sequence) {
+if (Temporary.has(sequence.number())) {
+  return transaction.temporary.counters.merge(sequence.number(), 1L, Long::sum);
+}
     double all = ((double) sequence.most() - sequence.least()) / Math.abs((double) sequence.step());
     long blockMax = (long) Math.max(1, all / BLOCKS_MIN);
     return transaction
@@ -89,7 +94,7 @@ record SequenceValues(
   @Override
   public long last() {
     if (drawn.isEmpty()
-        || !transaction.catalog.definitions().containsKey(drawn.lastEntry().getKey())) {
+        || find(drawn.lastEntry().getKey()).isEmpty()) {
       throw notDrawn("lastval");
     }
     return drawn.lastEntry().getValue();
@@ -111,7 +116,8 @@ record SequenceValues(
           "setval to a value that sequence " + sequence.name() + " never has",
           "use ALTER SEQUENCE ... RESTART");
     }
-    if (transaction.counters.replace(number, taken.longValue()) == null) {
+    if (transaction.counters.replace(number, taken.longValue()) == null
+    && transaction.temporary.counters.replace(number, taken.longValue()) == null) {
       transaction.hasActedOutside = true;
       outside(() -> kv.put(SqlKeyLayout.counter(number), Value.number(taken.longValue())));
       shared.discard(number);
@@ -137,6 +143,9 @@ record SequenceValues(
 
   /// A transaction that validated this read would conflict with every reservation.
   private long stored(long number) {
+if (Temporary.has(number)) {
+  return transaction.temporary.counters.getOrDefault(number, 0L);
+}
     Optional<Value> counter =
         storage.isSnapshot()
             ? storage.counter(number)
@@ -162,10 +171,12 @@ record SequenceValues(
   }
 
   private Definition.Sequence definition(long number) {
-    if (transaction.catalog.definitions().get(number) instanceof Definition.Sequence sequence) {
-      return sequence;
-    }
-    throw SqlState.UNDEFINED_TABLE.error("the sequence has been dropped");
+    return find(number).orElseThrow(() -> SqlState.UNDEFINED_TABLE.error("the sequence has been dropped"));
+  }
+
+  private Optional<Definition.Sequence> find(long number) {
+    Map<Long, Definition> all = Temporary.has(number) ? transaction.temporary.definitions() : transaction.catalog.definitions();
+    return all.get(number) instanceof Definition.Sequence sequence ? Optional.of(sequence) : Optional.empty();
   }
 
   private static boolean isWithin(Definition.Sequence sequence, long value) {

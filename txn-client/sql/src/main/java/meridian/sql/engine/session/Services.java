@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.catalog.Temporary;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,7 +146,10 @@ final class Services implements SessionServices {
     if (object.isEmpty()) {
       return right == Right.READ; // It is a system table.
     }
-    UserRights rights = rights(user, catalog);
+    if (Temporary.has(object.get().number())) {
+  return user.equals(context.user());
+}
+UserRights rights = rights(user, catalog);
     return switch (right) {
       case READ, CONNECT -> rights.mayRead(object.get());
       case WRITE -> rights.mayWrite(object.get());

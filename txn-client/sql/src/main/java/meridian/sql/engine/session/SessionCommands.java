@@ -43,8 +43,17 @@ final class SessionCommands {
       case "ALL" -> new Request.DiscardAll();
       case "PLANS" -> new Simple("DISCARD PLANS", session -> session.catalogs.discardPlans());
       case "SEQUENCES" -> new Simple("DISCARD SEQUENCES", session -> session.drawn.clear());
-      default -> new Simple("DISCARD TEMP", _ -> {});
-    };
+      default -> new DiscardTemporary(); }; }
+
+  private record DiscardTemporary() implements Request.Action {
+    @Override
+    public StatementResult run(Utilities.Host host) {
+      return host.run(running -> {
+        running.state.temporary.discard(running.state.catalog);
+        running.state.deferred.requireIntact(running.catalog());
+        return StatementResult.of("DISCARD TEMP");
+      });
+    }
   }
 
   record Notify(String channel, String payload) implements Request.Action {
@@ -118,7 +127,7 @@ final class SessionCommands {
           environment.kv.<Catalog>reading(
               ReadOptions.at(block.snapshot()),
               tx -> environment.catalogs.current(tx, block.state.catalog));
-      var context = new Planning(environment, new TransactionState(block.state.time, then));
+      var context = new Planning(environment, new TransactionState(block.state.time, then, block.state.temporary));
       tables.forEach(name -> Relations.require(name, context));
       return StatementResult.of("LOCK TABLE");
     }

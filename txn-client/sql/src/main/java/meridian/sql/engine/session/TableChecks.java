@@ -1,5 +1,7 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.syntax.SqlError;
+import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +31,11 @@ record TableChecks(Environment environment, Portal portal) {
               then.reads(), tx -> environment.catalogs.whole(tx, environment.catalogs.confirmed()));
       environment.catalogs.confirm(catalog);
       // The function of a CHECK constraint may read other tables.
-      var running =
+      Temporaries temporary = environment.block.get().map(open -> open.state.temporary).orElse(environment.temporary);
+var running =
           new Running(
               environment,
-              new TransactionState(portal.time, catalog),
-              Storage.of(kv, then, environment.home(catalog), portal.cost),
+              new TransactionState(portal.time, catalog, temporary), Storage.of(kv, then, temporary.rows, environment.home(catalog), portal.cost),
               Optional.empty(),
               portal);
       var findings = new ArrayList<List<String>>();
@@ -52,7 +54,10 @@ record TableChecks(Environment environment, Portal portal) {
 
   private static TableDefinition table(List<String> name, Planning context) {
     Names.Entry found = Relations.require(name, context);
-    if (found.index().isEmpty() && found.definition() instanceof TableDefinition table) {
+    if (Temporary.has(found.name())) {
+  throw SqlError.unsupported("CHECK TABLE of a temporary table", "check only stored tables");
+}
+if (found.index().isEmpty() && found.definition() instanceof TableDefinition table) {
       return table;
     }
     throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a table", name.getLast());

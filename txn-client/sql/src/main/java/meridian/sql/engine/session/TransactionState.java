@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.catalog.Temporary;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +24,9 @@ final class TransactionState {
   /// The definitions as the transaction sees them.
   Catalog catalog;
 
-  boolean hasDefined;
+  final Temporaries temporary;
+
+boolean hasDefined;
 
   /// The numbers of the sequences that it has dropped, and of its records of keys to delete.
   final Set<Long> drops = new HashSet<>();
@@ -44,7 +47,9 @@ final class TransactionState {
   /// Undoes each creation or restart of a sequence, oldest first. Values that were drawn stay used.
   private final List<Runnable> restartUndos = new ArrayList<>();
 
-  TransactionState(Instant time, Catalog catalog) {
+  /// @param temporary the objects of which it gets a copy
+TransactionState(Instant time, Catalog catalog, Temporaries temporary) {
+  this.temporary = temporary.copy();
     this.time = time;
     this.catalog = catalog;
   }
@@ -62,11 +67,11 @@ final class TransactionState {
   /// Returns an action that undoes the later changes of this state.
   Runnable savepoint() {
     Catalog kept = catalog;
+Temporaries keptTemporary = temporary.copy();
     int restarts = restartUndos.size();
     Runnable restoreChecks = deferred.savepoint();
     return () -> {
-      catalog = kept;
-      while (restartUndos.size() > restarts) {
+      catalog = kept; temporary.restore(keptTemporary); while (restartUndos.size() > restarts) {
         restartUndos.removeLast().run();
       }
       restoreChecks.run();
@@ -85,7 +90,10 @@ final class TransactionState {
     idleDraws.ifPresent(IdleSequenceDraws::write);
     counters.forEach(
         (sequence, taken) -> {
-          if (taken == 0) {
+          if (Temporary.has(sequence)) {
+  return;
+}
+if (taken == 0) {
             tx.delete(SqlKeyLayout.counter(sequence));
           } else if (catalog.definitions().containsKey(sequence)) {
             tx.put(SqlKeyLayout.counter(sequence), Value.number(taken));

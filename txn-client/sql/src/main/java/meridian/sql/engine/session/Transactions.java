@@ -200,7 +200,7 @@ final class Transactions {
             .orElseGet(
                 () ->
                     new TransactionState(
-                        environment.statementTime, environment.catalogs.confirmed())));
+                        environment.statementTime, environment.catalogs.confirmed(), environment.temporary)));
   }
 
   /// Binds something, and tries again if it has failed under definitions that were not current.
@@ -366,12 +366,12 @@ final class Transactions {
         environment.kv.<Catalog>reading(
             snapshot.reads(), tx -> environment.catalogs.whole(tx, present.catalog));
     environment.catalogs.confirm(catalog);
-    Storage storage = Storage.of(environment.kv, snapshot, environment.home(catalog), portal.cost);
+    var state = new TransactionState(present.time, catalog, present.temporary);
+Storage storage = Storage.of(environment.kv, snapshot, state.temporary.rows, environment.home(catalog), portal.cost);
     var running =
         new Running(
             environment,
-            new TransactionState(present.time, catalog),
-            storage,
+            state, storage,
             Optional.empty(),
             portal);
     StatementResult result = environment.cancellation.interruptibly(() -> work.apply(running));

@@ -138,7 +138,7 @@ final class Utilities {
     for (String name : names) {
       running.state.catalog.require(Extent.WHOLE);
       List<ConstraintDefinition> found =
-          running.state.catalog.all(TableDefinition.class).stream()
+          running.catalog().stored().all(TableDefinition.class).stream()
               .flatMap(table -> table.constraints().stream())
               .filter(one -> TableDescription.shownName(one.name()).equals(name))
               .toList();

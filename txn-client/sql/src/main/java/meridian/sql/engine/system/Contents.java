@@ -1,5 +1,6 @@
 package meridian.sql.engine.system;
 
+import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +96,8 @@ final class Contents {
         .set("oid", oid)
         .set("relnamespace", schema)
         .set("relname", name)
-        .set("relkind", kind);
+        .set("relkind", kind)
+.set("relpersistence", find("pg_namespace", schema).filter(one -> one.text("nspname").equals(Temporary.SCHEMA)).isPresent() ? "t" : "p");
   }
 
   /// The codes of a foreign key are blanks in any other constraint.

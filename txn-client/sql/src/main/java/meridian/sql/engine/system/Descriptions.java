@@ -2,6 +2,7 @@ package meridian.sql.engine.system;
 
 import static meridian.sql.engine.types.TextType.BPCHAR;
 
+import meridian.sql.catalog.Temporary;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -181,7 +182,8 @@ final class Descriptions implements SystemObjects {
         includesImplicit && !catalog.names().searchPath().contains(SystemRelation.PG_CATALOG)
             ? Stream.of(SystemRelation.PG_CATALOG)
             : Stream.empty();
-    return Stream.concat(implicit, catalog.names().searchPath().stream())
+    Stream<String> temporary = Stream.of(Temporary.SCHEMA).filter(_ -> includesImplicit && catalog.names().searchesTemporaryFirst());
+return Stream.concat(Stream.concat(temporary, implicit), catalog.names().searchPath().stream())
         .filter(schema -> SystemCatalog.isSystem(schema) || catalog.hasSchema(schema))
         .distinct()
         .toList();

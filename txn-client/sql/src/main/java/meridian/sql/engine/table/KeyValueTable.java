@@ -127,7 +127,12 @@ public final class KeyValueTable implements ChangeableTable {
     return description;
   }
 
-  public long number() {
+  /// Whether its keys are in [TemporaryRows], where no other session can see or lock them.
+public boolean isTemporary() {
+  return description.definition().isTemporary();
+}
+
+public long number() {
     return description.definition().number();
   }
 

@@ -1,5 +1,7 @@
 package meridian.sql.engine.table;
 
+import java.util.Iterator;
+import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +47,7 @@ public final class Storage {
       Requests requests,
       Optional<Transaction> writer,
       Optional<RowLocks> locks,
-      DeferredChecks deferred,
-      long home,
-      Footprint footprint,
+      DeferredChecks deferred, TemporaryRows temporary, long home, Footprint footprint,
       WriteLog log,
       BooleanSupplier isUpgraded) {}
 
@@ -79,9 +79,7 @@ public final class Storage {
       ReadTransaction tx,
       Optional<Transaction> writer,
       Optional<RowLocks> locks,
-      DeferredChecks deferred,
-      long home,
-      Cost cost) {
+      DeferredChecks deferred, TemporaryRows temporary, long home, Cost cost) {
     var concealment = new Concealment(kv);
     var requests = new Requests(reader -> reader.apply(tx), Optional.of(concealment), cost);
     var log = new WriteLog();
@@ -89,13 +87,13 @@ public final class Storage {
     locks.ifPresent(all -> all.beginRun(footprint));
     cost.countRun();
     return new Storage(
-        new Run(requests, writer, locks, deferred, home, footprint, log, askedOnce(kv)),
+        new Run(requests, writer, locks, deferred, temporary, home, footprint, log, askedOnce(kv)),
         0,
         Purpose.QUERY);
   }
 
   /// Begins a query of any size. It keeps nothing that it has read.
-  public static Storage of(Database kv, Snapshot snapshot, long home, Cost cost) {
+  public static Storage of(Database kv, Snapshot snapshot, TemporaryRows temporary, long home, Cost cost) {
     var requests =
         new Requests(reader -> kv.reading(snapshot.reads(), reader), Optional.empty(), cost);
     cost.countRun();
@@ -104,8 +102,7 @@ public final class Storage {
             requests,
             Optional.empty(),
             Optional.empty(),
-            new DeferredChecks(),
-            home,
+            new DeferredChecks(), temporary, home,
             new Footprint(Set.of(), UnaryOperator.identity()),
             new WriteLog(),
             askedOnce(kv)),
@@ -171,7 +168,10 @@ public final class Storage {
   /// each tablespace, so the nearest is checked (rule C27).
   public void use(KeyValueTable table) {
     TableDefinition definition = table.description().definition();
-    boolean isAtHome = table.isReadableIn(run.home());
+    if (definition.isTemporary()) {
+  return;
+}
+boolean isAtHome = table.isReadableIn(run.home());
     run.requests()
         .expect(
             isAtHome ? definition.keys().stamp(run.home()) : definition.keys().stamp(),
@@ -245,6 +245,18 @@ public final class Storage {
 
   /// Reads a page of each range, in one round of requests at most.
   List<Page> read(List<Wanted> searches) {
+    if (searches.stream().noneMatch(Storage::isTemporary)) {
+      return readStored(searches);
+    }
+    Iterator<Page> stored = readStored(searches.stream().filter(search -> !isTemporary(search)).toList()).iterator();
+    return searches.stream().map(search -> isTemporary(search) ? page(search, run.temporary().read(search)) : stored.next()).toList();
+  }
+
+  private static boolean isTemporary(Wanted search) {
+    return Temporary.has(search.range().start());
+  }
+
+  private List<Page> readStored(List<Wanted> searches) {
     if (run.locks().isPresent()) {
       searches.forEach(search -> run.footprint().addRead(search.range(), purpose));
     }
@@ -293,7 +305,13 @@ public final class Storage {
     run.log().add(key, before, this);
   }
 
-  /// Who has changed a row since a command began.
+  /// Like [#write], for a key of a temporary table.
+  void writeTemporary(Key key, Optional<Value> before, Optional<Value> after) {
+    run.temporary().write(key, after);
+    run.log().add(key, before, this);
+  }
+
+/// Who has changed a row since a command began.
   public enum Changer {
     NOBODY,
     THIS_COMMAND,

@@ -48,7 +48,7 @@ information_schema.schemata
 
 information_schema.tables
   select current_database() table_catalog, nspname table_schema, relname table_name,
-    case relkind when 'r' then 'BASE TABLE' else 'VIEW' end table_type,
+    case when relpersistence = 't' then 'LOCAL TEMPORARY' when relkind = 'r' then 'BASE TABLE' else 'VIEW' end table_type,
     case when relkind = 'r' and nspname <> 'pg_catalog' then 'YES' else 'NO' end is_insertable_into, 'NO' is_typed
   from pg_class join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'v')
 
