@@ -1,5 +1,6 @@
 package meridian.sql.catalog;
 
+import java.util.function.UnaryOperator;
 import java.util.List;
 import meridian.sql.syntax.ConstraintTiming;
 
@@ -16,7 +17,7 @@ public sealed interface ConstraintDefinition {
     return true;
   }
 
-  /// Returns a copy with another timing, which only a foreign key has.
+  /// Returns a copy with another timing, which a check cannot have.
   default ConstraintDefinition timed(ConstraintTiming other) {
     return with(name(), other, isValid());
   }
@@ -37,7 +38,7 @@ public sealed interface ConstraintDefinition {
   private ConstraintDefinition with(String other, ConstraintTiming timing, boolean isValid) {
     return switch (this) {
       case Check check -> new Check(other, check.expression, isValid);
-      case Unique key -> new Unique(other, key.places, key.index, key.isPrimary);
+      case Unique key -> new Unique(other, key.places, key.index, key.isPrimary, timing);
       case ForeignKey key ->
           new ForeignKey(
               other,
@@ -47,25 +48,27 @@ public sealed interface ConstraintDefinition {
               key.parentPlaces,
               key.key,
               key.onDelete,
-              key.onUpdate,
-              timing,
-              isValid);
+              key.onUpdate, timing, isValid, key.options);
     };
   }
 
-  /// A UNIQUE or PRIMARY KEY constraint.
+  /// A UNIQUE or PRIMARY KEY constraint. A transaction can have duplicates of a deferrable one, so the
+  /// index of that is plain.
   ///
   /// @param index the number of the index that enforces it
   /// @param isPrimary whether it is the primary key
-  record Unique(String name, List<Integer> places, int index, boolean isPrimary)
-      implements ConstraintDefinition {
+  record Unique(String name, List<Integer> places, int index, boolean isPrimary, ConstraintTiming timing) implements ConstraintDefinition {
     public static final String IMPLIED_PREFIX = "implied#";
 
     public Unique {
       places = List.copyOf(places);
     }
 
-    /// Whether it exists only because a foreign key references a unique index, and must name a
+    public Unique(String name, List<Integer> places, int index, boolean isPrimary) {
+      this(name, places, index, isPrimary, ConstraintTiming.NOT_DEFERRABLE);
+    }
+
+/// Whether it exists only because a foreign key references a unique index, and must name a
     /// constraint.
     public boolean isImplied() {
       return name.startsWith(IMPLIED_PREFIX);
@@ -94,9 +97,14 @@ public sealed interface ConstraintDefinition {
       String key,
       Action onDelete,
       Action onUpdate,
-      ConstraintTiming timing,
-      boolean isValid)
-      implements ConstraintDefinition {
+      ConstraintTiming timing, boolean isValid, Options options) implements ConstraintDefinition {
+    /// The rare clauses of a foreign key.
+    ///
+    /// @param matchesFully whether a row must have NULL in all its columns or in none
+    /// @param cleared the places that ON DELETE sets to NULL or their defaults; empty for all
+    public record Options(boolean matchesFully, List<Integer> cleared) {
+      public static final Options NONE = new Options(false, List.of());
+    }
     public ForeignKey {
       places = List.copyOf(places);
       parentPlaces = List.copyOf(parentPlaces);
@@ -112,7 +120,7 @@ public sealed interface ConstraintDefinition {
         Action onDelete,
         Action onUpdate,
         ConstraintTiming timing) {
-      this(name, places, index, parent, parentPlaces, key, onDelete, onUpdate, timing, true);
+      this(name, places, index, parent, parentPlaces, key, onDelete, onUpdate, timing, true, Options.NONE);
     }
 
     /// Whether a deletion or an update of the parent can change its children.
@@ -120,9 +128,13 @@ public sealed interface ConstraintDefinition {
       return onDelete.changesChildren() || onUpdate.changesChildren();
     }
 
-    ForeignKey on(List<Integer> others) {
-      return new ForeignKey(
-          name, others, index, parent, parentPlaces, key, onDelete, onUpdate, timing, isValid);
+    public ForeignKey with(Options other) {
+      return new ForeignKey(name, places, index, parent, parentPlaces, key, onDelete, onUpdate, timing, isValid, other);
+    }
+
+    ForeignKey mapPlaces(UnaryOperator<List<Integer>> change) {
+      return new ForeignKey(name, change.apply(places), index, parent, parentPlaces, key, onDelete, onUpdate, timing, isValid,
+          new Options(options.matchesFully, change.apply(options.cleared)));
     }
 
     /// Returns a copy with another index, parent table and referenced constraint.
@@ -133,11 +145,7 @@ public sealed interface ConstraintDefinition {
           otherIndex,
           otherParent,
           parentPlaces,
-          otherKey,
-          onDelete,
-          onUpdate,
-          timing,
-          isValid);
+          otherKey, onDelete, onUpdate, timing, isValid, options);
     }
   }
 

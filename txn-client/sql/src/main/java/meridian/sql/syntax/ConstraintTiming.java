@@ -1,6 +1,6 @@
 package meridian.sql.syntax;
 
-/// When a foreign key is checked. The names are stored.
+/// When a key is checked. The names are stored.
 public enum ConstraintTiming {
   NOT_DEFERRABLE(""),
 

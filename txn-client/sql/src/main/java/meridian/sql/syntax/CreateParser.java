@@ -158,7 +158,7 @@ in.after("TABLESPACE", in::name).map(PlacementClause.InTablespace::new).ifPresen
     clauses.ignoredParameters();
     var options =
         new TableElement.IndexOptions(
-            areNullsEqual, included, in.after("TABLESPACE", in::name), false);
+            areNullsEqual, included, in.after("TABLESPACE", in::name), ConstraintTiming.NOT_DEFERRABLE);
     return new SchemaStatement.CreateIndex(
         name,
         ifNotExists,

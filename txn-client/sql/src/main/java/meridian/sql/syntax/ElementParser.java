@@ -161,7 +161,7 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
   private void immediate() {
     int at = in.offset();
     if (ConstraintTiming.parse(in).isDeferrable()) {
-      throw SqlError.unsupported("DEFERRABLE here", "use it with a foreign key").at(at);
+      throw SqlError.unsupported("DEFERRABLE here", "use it with a key that lists its columns").at(at);
     }
   }
 
@@ -182,7 +182,7 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
         isPrimary,
         columns,
         new TableElement.IndexOptions(
-            areNullsEqual, included, tablespace, ConstraintTiming.parse(in).isDeferrable()));
+            areNullsEqual, included, tablespace, ConstraintTiming.parse(in)));
   }
 
   boolean areNullsEqual() {
@@ -220,21 +220,20 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
     List<String> parent = in.qualifiedName();
     List<String> parentColumns = in.names();
     in.refuse("MATCH PARTIAL", UnsupportedFeatures.MANUAL);
-    if (columns.size() > 1) {
-      in.refuse("MATCH FULL", "add a CHECK that the columns are all NULL or none");
-    }
-    in.takeAny("MATCH SIMPLE", "MATCH FULL");
-    var actions = new HashMap<String, String>();
+    boolean matchesFully = in.takeAny("MATCH SIMPLE", "MATCH FULL").equals("MATCH FULL");
+List<String> cleared = List.of();
+var actions = new HashMap<String, String>();
     while (in.is("ON") && !actions.containsKey(in.peek(1).key())) {
       in.next();
-      actions.put(
-          in.expectAny("DELETE", "UPDATE"),
-          in.expectAny("NO ACTION", "RESTRICT", "CASCADE", "SET NULL", "SET DEFAULT"));
-      if (in.is("(")) {
-        throw SqlError.unsupported("a list of columns after a referential action", "use a trigger")
-            .at(in.offset());
-      }
-    }
+      String event = in.expectAny("DELETE", "UPDATE");
+String action = in.expectAny("NO ACTION", "RESTRICT", "CASCADE", "SET NULL", "SET DEFAULT");
+actions.put(event, action);
+if (action.startsWith("SET") && in.is("(")) {
+  if (event.equals("UPDATE")) {
+    throw new SqlError("0A000", "a column list with " + action + " is only supported for ON DELETE actions").at(in.offset());
+  }
+  cleared = columns();
+} }
     boolean isNotValid = mayBeNotValid && in.take("NOT", "VALID");
     ConstraintTiming timing = ConstraintTiming.parse(in);
     return new TableElement.ForeignKey(
@@ -245,6 +244,6 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
         actions.getOrDefault("DELETE", "NO ACTION"),
         actions.getOrDefault("UPDATE", "NO ACTION"),
         timing,
-        isNotValid || (mayBeNotValid && in.take("NOT", "VALID")));
+        isNotValid || (mayBeNotValid && in.take("NOT", "VALID")), matchesFully, cleared);
   }
 }

@@ -65,6 +65,7 @@ public sealed interface TableElement {
   /// FOREIGN KEY or REFERENCES.
   ///
   /// @param onDelete the words of the action, such as `SET NULL`
+  /// @param cleared the columns after those words; may be empty
   record ForeignKey(
       Optional<String> name,
       List<String> columns,
@@ -73,16 +74,15 @@ public sealed interface TableElement {
       String onDelete,
       String onUpdate,
       ConstraintTiming timing,
-      boolean isNotValid)
-      implements Constraint {}
+      boolean isNotValid, boolean matchesFully, List<String> cleared) implements Constraint {}
 
   /// The clauses that keys share with CREATE INDEX.
   record IndexOptions(
       boolean areNullsEqual,
       List<String> included,
       Optional<String> tablespace,
-      boolean isDeferrable) {
+      ConstraintTiming timing) {
     public static final IndexOptions NONE =
-        new IndexOptions(false, List.of(), Optional.empty(), false);
+        new IndexOptions(false, List.of(), Optional.empty(), ConstraintTiming.NOT_DEFERRABLE);
   }
 }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.change;
 
+import meridian.sql.engine.table.KeyDoubt;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +45,10 @@ final class AfterEvents {
   /// A call of a statement trigger.
   record OfStatement(Trigger trigger, Event event) implements Item {}
 
-  private record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item {}
+  /// The check of a deferrable key, or of MATCH FULL.
+  record OfKey(KeyDoubt doubt) implements Item {}
+
+private record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item {}
 
   /// CASCADE, SET NULL or SET DEFAULT.
   ///
@@ -136,15 +140,17 @@ final class AfterEvents {
 
   private void readAhead(List<Item> batch) {
     var checks = new ArrayList<ForeignKey.Doubt>();
+var keys = new ArrayList<KeyDoubt>();
     var parents = new LinkedHashMap<ForeignKey, List<List<Object>>>();
     for (Item item : batch) {
       if (item instanceof Check(var doubt, _)) {
         checks.add(doubt);
-      } else if (item instanceof Cascade(var doubt, _, _)) {
+      } else if (item instanceof OfKey(var doubt)) { keys.add(doubt); } else if (item instanceof Cascade(var doubt, _, _)) {
         parents.computeIfAbsent(doubt.key(), _ -> new ArrayList<>()).add(doubt.values());
       }
     }
-    ForeignKey.readAhead(checks, context.storage(), context);
+    var _ = KeyDoubt.violated(keys, context);
+ForeignKey.readAhead(checks, context.storage(), context);
     parents.forEach(
         (key, values) -> key.childrenOf(values, context.storage().forAction(), context));
   }
@@ -160,7 +166,8 @@ final class AfterEvents {
       }
       case Check(var doubt, boolean restricts) ->
           doubt.key().check(doubt, restricts, context.storage(), context);
-      case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
+      case OfKey(var doubt) -> context.storage().deferred().settle(doubt, context);
+case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
     }
   }
 
@@ -170,8 +177,7 @@ final class AfterEvents {
     var changes = new TableChanges(key.child(), storage, context, this);
     boolean deletes = cascade.action() == Action.CASCADE && cascade.parent().isEmpty();
     Event event = deletes ? Event.DELETE : Event.UPDATE;
-    List<Integer> positions = key.childPositions();
-    changes.begin(event, positions);
+    List<Integer> positions = assigned(cascade); changes.begin(event, positions);
     List<StoredRow> children = key.childrenOf(List.of(cascade.doubt().values()), storage, context);
     if (deletes) {
       children.forEach(changes::delete);
@@ -200,7 +206,12 @@ final class AfterEvents {
     }
   }
 
-  /// Returns the values of a child that no longer references the old key of its parent.
+  private static List<Integer> assigned(Cascade cascade) {
+    ForeignKey key = cascade.doubt().key();
+    return cascade.parent().isEmpty() ? key.clearedPositions() : key.childPositions();
+  }
+
+/// Returns the values of a child that no longer references the old key of its parent.
   private @Nullable Object[] detached(StoredRow child, Cascade cascade, TableChanges changes) {
     ForeignKey key = cascade.doubt().key();
     List<@Nullable Object> values =
@@ -208,8 +219,7 @@ final class AfterEvents {
             ? key.childValues(cascade.parent().orElseThrow(), context)
             : List.of();
     @Nullable Object[] row = child.values().clone();
-    List<Integer> positions = key.childPositions();
-    for (int i = 0; i < positions.size(); i++) {
+    List<Integer> positions = assigned(cascade); for (int i = 0; i < positions.size(); i++) {
       int position = positions.get(i);
       row[position] =
           switch (cascade.action()) {

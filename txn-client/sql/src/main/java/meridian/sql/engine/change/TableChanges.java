@@ -1,5 +1,7 @@
 package meridian.sql.engine.change;
 
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.engine.table.KeyDoubt;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +31,8 @@ final class TableChanges {
   private final AfterEvents after;
   private final List<Trigger> triggers;
   private final List<ForeignKey> toParents;
-  private final int visibleColumns;
+  private final List<ConstraintDefinition> doubtedKeys;
+private final int visibleColumns;
   private @Nullable List<ForeignKey> fromChildren;
 
   TableChanges(KeyValueTable table, Storage storage, StorageContext context, AfterEvents after) {
@@ -38,7 +41,8 @@ final class TableChanges {
     this.after = after;
     this.triggers = table.rules().triggers();
     this.toParents = ForeignKey.of(table, context.catalog());
-    this.visibleColumns = table.columns().size();
+    this.doubtedKeys = KeyDoubt.constraintsOf(table.description().definition());
+this.visibleColumns = table.columns().size();
     if (!triggers.isEmpty()) {
       storage.useCatalog(context.catalog().stored().database());
     }
@@ -186,7 +190,10 @@ final class TableChanges {
       }
     }
     if (row.isPresent()) {
-      for (ForeignKey key : toParents) {
+for (ConstraintDefinition key : doubtedKeys) {
+  KeyDoubt.of(writer.table(), key, old, row.get()).map(AfterEvents.OfKey::new).ifPresent(after::add);
+}
+for (ForeignKey key : toParents) {
         key.afterChildChange(old, row.get().values()).ifPresent(after::addCheck);
       }
     }

@@ -119,11 +119,19 @@ record Completion(Draft draft) {
                     table ->
                         (stored.table(table.number()).equals(Optional.of(table))
                                 && !change.hasWork(table))
-                            || change.isReachable(stored, table));
+                            || (change.isReachable(stored, table) && unprovenKeys(table).isEmpty()));
     return Optional.of(change).filter(_ -> isPossible);
   }
 
-  private void addWork() {
+  /// Returns the deferrable keys that the stored rows may violate. Their indexes accept duplicates.
+  private List<Unique> unprovenKeys(TableDefinition table) {
+    return draft.before.stored().table(table.number()).stream()
+        .flatMap(old -> table.deferrableKeys().stream()
+            .filter(key -> old.index(key.index()).isEmpty() || isComputed(table.number(), key.places())))
+        .toList();
+  }
+
+private void addWork() {
     var parents = new ArrayList<Part.Constraint>();
     for (TableDefinition table : draft.stored().all(TableDefinition.class)) {
       Optional<TableDefinition> old = draft.before.stored().table(table.number());
@@ -150,15 +158,18 @@ record Completion(Draft draft) {
     for (Part.Constraint key : parents) {
       TableDefinition table = draft.table(numbers.getOrDefault(key.owner(), key.owner()));
       draft.work.add(
-          new RowWork.CheckParents(
-              table.number(), (ForeignKey) table.constraint(key.name()).orElseThrow()));
+          switch (table.constraint(key.name()).orElseThrow()) {
+  case Unique unique -> new RowWork.CheckKey(table.number(), unique);
+  case ConstraintDefinition other -> new RowWork.CheckParents(table.number(), (ForeignKey) other);
+});
     }
   }
 
-  /// @param parents receives the foreign keys that must be checked
+  /// @param parents receives the deferrable and the foreign keys that must be checked
   private void compare(TableDefinition old, TableDefinition table, List<Part.Constraint> parents) {
     long number = table.number();
-    for (ForeignKey key : table.constraints(ForeignKey.class)) {
+    unprovenKeys(table).forEach(key -> parents.add(new Part.Constraint(number, key.name())));
+for (ForeignKey key : table.constraints(ForeignKey.class)) {
       if (Guards.needsProof(key)
           && (!Guards.holds(old, key)
               || isComputed(number, key.places())
@@ -212,8 +223,7 @@ record Completion(Draft draft) {
   private static TableDefinition afresh(TableDefinition table) {
     TableDefinition filled =
         Guards.without(table, Guards.names(table).toList()).mapIndexes(IndexDefinition::filled);
-    return filled
-        .primaryKey()
+    return filled.immediatePrimaryKey()
         .flatMap(key -> filled.index(key.index()))
         .map(index -> filled.replacing(index, index.filledAs(IndexDefinition.ROWS)))
         .orElse(filled);

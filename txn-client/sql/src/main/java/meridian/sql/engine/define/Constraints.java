@@ -2,6 +2,8 @@ package meridian.sql.engine.define;
 
 import static meridian.sql.engine.types.NumericType.NUMERIC;
 
+import meridian.sql.syntax.ConstraintTiming;
+import meridian.sql.catalog.Placement;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -88,8 +90,7 @@ record Constraints(Draft draft) {
         .forEach(
             key ->
                 distinct.merge(
-                    List.of(key.columns(), key.options().included(), key.options().areNullsEqual()),
-                    key,
+                    List.of(key.columns(), key.options().included(), key.options().areNullsEqual(), key.options().timing()), key,
                     (first, next) ->
                         new TableElement.Key(
                             first.name().or(next::name),
@@ -145,9 +146,10 @@ record Constraints(Draft draft) {
     Naming.requireDistinctColumns(key.columns());
     List<Integer> places = Lookup.places(table, key.columns());
     List<Integer> included = Lookup.places(table, key.options().included());
-    if (key.options().isDeferrable()) {
-      draft.warn("DEFERRABLE has no effect on a key: each row is checked when it is written");
-    }
+    ConstraintTiming timing = key.options().timing();
+if (timing.isDeferrable() && (key.options().areNullsEqual() || table.placement() instanceof Placement.ByColumn)) {
+  throw SqlError.unsupported("a deferrable key with NULLS NOT DISTINCT, or of rows that are placed by a column", "leave DEFERRABLE out");
+}
     if (key.isPrimary() && table.primaryKey().isPresent()) {
       throw secondPrimaryKey();
     }
@@ -172,9 +174,9 @@ record Constraints(Draft draft) {
     draft.naming().requireFreeConstraint(table, name);
 
     boolean isNew = draft.before.stored().table(table.number()).isEmpty();
-    int number = key.isPrimary() && isNew ? IndexDefinition.ROWS : table.indexesUsed() + 1;
+    int number = key.isPrimary() && isNew && !timing.isDeferrable() ? IndexDefinition.ROWS : table.indexesUsed() + 1;
     IndexDefinition.Kind kind =
-        key.isPrimary() ? IndexDefinition.Kind.PRIMARY : Indexes.unique(key.options());
+        timing.isDeferrable() ? IndexDefinition.Kind.PLAIN : key.isPrimary() ? IndexDefinition.Kind.PRIMARY : Indexes.unique(key.options());
     indexes.add(
         table,
         new IndexDefinition(
@@ -187,7 +189,7 @@ record Constraints(Draft draft) {
             Optional.empty(),
             IndexDeclaration.NONE.including(included)),
         key.options().tablespace());
-    attach(table.number(), new Unique(stored(name), places, number, key.isPrimary()));
+    attach(table.number(), new Unique(stored(name), places, number, key.isPrimary(), timing));
   }
 
   private void attach(long table, Unique key) {
@@ -201,9 +203,7 @@ record Constraints(Draft draft) {
                             ? column.nullable(false)
                             : column));
     // While a table is empty, storing its rows by the new key costs nothing.
-    if (key.isPrimary()
-        && draft
-            .before
+    if (key.isPrimary() && !key.timing().isDeferrable() && draft.before
             .stored()
             .table(table)
             .filter(old -> !draft.sizes.exceeds(old, 0))
@@ -290,7 +290,14 @@ List<Integer> places = Lookup.places(table, written.columns());
                             "there is no primary key for referenced table \"%s\"", parent.name()))
                 .places()
             : Lookup.places(parent, written.parentColumns());
-    Unique referenced = referenced(parent, parentPlaces);
+    if (written.parentColumns().isEmpty() && parent.immediatePrimaryKey().isEmpty()) {
+  throw deferrableParent(parent);
+}
+List<Integer> cleared = Lookup.places(table, written.cleared()).stream().distinct().toList();
+if (!places.containsAll(cleared)) {
+  throw SqlState.INVALID_COLUMN_REFERENCE.error("a column referenced in ON DELETE SET action must be part of foreign key");
+}
+Unique referenced = referenced(parent, parentPlaces);
     Action onDelete = Action.valueOf(written.onDelete().replace(' ', '_'));
     Action onUpdate = Action.valueOf(written.onUpdate().replace(' ', '_'));
     if ((onUpdate.changesChildren() || (onDelete.changesChildren() && onDelete != Action.CASCADE))
@@ -314,13 +321,17 @@ List<Integer> places = Lookup.places(table, written.columns());
             onDelete,
             onUpdate,
             written.timing(),
-            !written.isNotValid());
+            !written.isNotValid(), new ConstraintDefinition.ForeignKey.Options(written.matchesFully(), cleared));
     checkTypes(table, key);
 
     draft.edit(table.number(), old -> old.plus(key));
   }
 
-  private static void checkPersistence(TableDefinition child, TableDefinition parent) {
+  private static SqlError deferrableParent(TableDefinition parent) {
+    return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error("cannot use a deferrable key for referenced table \"%s\"", parent.name());
+  }
+
+private static void checkPersistence(TableDefinition child, TableDefinition parent) {
     if (child.isTemporary() != parent.isTemporary()) {
       throw SqlState.INVALID_TABLE_DEFINITION.error("constraints on %1$s tables may reference only %1$s tables", child.isTemporary() ? "temporary" : "permanent");
     }
@@ -347,7 +358,7 @@ List<Integer> places = Lookup.places(table, written.columns());
             .min(Comparator.comparing(one -> one.kind() != IndexDefinition.Kind.PRIMARY))
             .orElseThrow(
                 () ->
-                    SqlState.INVALID_FOREIGN_KEY.error(
+                    parent.keyOn(places).filter(key -> key.places().size() == places.size()).isPresent() ? deferrableParent(parent) : SqlState.INVALID_FOREIGN_KEY.error(
                         "there is no unique constraint matching given keys for referenced table \"%s\"",
                         parent.name()));
     return parent.constraints(Unique.class).stream()

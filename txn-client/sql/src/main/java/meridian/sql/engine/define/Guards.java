@@ -51,7 +51,7 @@ final class Guards {
             one ->
                 needsProof(one)
                     && one.places().equals(key.places())
-                    && one.parent() == key.parent()
+                    && one.parent() == key.parent() && (one.options().matchesFully() || !key.options().matchesFully())
                     && one.parentPlaces().equals(key.parentPlaces()));
   }
 
@@ -88,7 +88,7 @@ final class Guards {
         key.key(),
         ConstraintDefinition.Action.RESTRICT,
         ConstraintDefinition.Action.RESTRICT,
-        ConstraintTiming.NOT_DEFERRABLE);
+        ConstraintTiming.NOT_DEFERRABLE).with(new ForeignKey.Options(key.options().matchesFully(), List.of()));
   }
 
   /// Returns the guards that read a column.

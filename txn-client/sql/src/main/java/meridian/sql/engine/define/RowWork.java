@@ -18,6 +18,7 @@ public sealed interface RowWork {
       case Finish finish -> OptionalLong.of(finish.table());
       case CheckRows check -> OptionalLong.of(check.table());
       case CheckParents check -> OptionalLong.of(check.table());
+case CheckKey check -> OptionalLong.of(check.table());
       case Fill _, Clear _, Restart _, Continue _, Compile _ -> OptionalLong.empty();
     };
   }
@@ -46,7 +47,10 @@ public sealed interface RowWork {
   /// Checks all rows against a foreign key.
   record CheckParents(long table, ConstraintDefinition.ForeignKey key) implements RowWork {}
 
-  /// Sets how many values of a sequence are used up.
+  /// Checks that no two rows have the same deferrable key.
+  record CheckKey(long table, ConstraintDefinition.Unique key) implements RowWork {}
+
+/// Sets how many values of a sequence are used up.
   record Restart(Definition.Sequence sequence, long taken) implements RowWork {}
 
   /// Makes a sequence go on after the values of the one that it replaces.

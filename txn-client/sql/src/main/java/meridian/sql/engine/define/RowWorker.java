@@ -65,7 +65,8 @@ record RowWorker(Definer.Step step) {
               eachPage(table, (rows, page) -> page.forEach(rows::check));
           case RowWork.CheckParents(long table, var key) ->
               eachPage(table, (rows, page) -> rows.checkForeignKey(key, page));
-          case RowWork.Restart(var sequence, long taken) -> step.restart(sequence, taken);
+          case RowWork.CheckKey(long table, var key) -> eachPage(table, (rows, page) -> rows.checkKey(key, page));
+case RowWork.Restart(var sequence, long taken) -> step.restart(sequence, taken);
           case RowWork.Compile(var function) ->
               StoredObjects.routine(function, SchemaRunner.bound(step)).check(step.catalog(), step);
           case RowWork.Continue _ -> throw new IllegalStateException("not prepared: " + one);

@@ -101,7 +101,10 @@ public final class Obstacles {
       return Optional.empty();
     }
     TableDescription table = change.table().description();
-    for (int position : table.positions(keyPlaces().orElse(List.of()))) {
+    if (!target.deferrableKeys().isEmpty()) {
+  return Optional.of("its table has a deferrable key");
+}
+for (int position : table.positions(keyPlaces().orElse(List.of()))) {
       ColumnDefinition column = table.columns().get(position).stored();
       if (change.actions().getFirst().positions().contains(position)
           || column.filling() instanceof ColumnDefinition.Filling.Generated

@@ -441,14 +441,15 @@ public final class RestoredTable {
       if (key.parent() != table.number()) {
         TableDefinition parent = source.table(key.parent()).orElseThrow();
         statements.add(
-            "ALTER TABLE %s ADD CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s) ON DELETE %s ON UPDATE %s"
+            "ALTER TABLE %s ADD CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s)%s ON DELETE %s ON UPDATE %s"
                 .formatted(
                     target.qualified(name).sql(),
                     Token.quoted(names.apply(Names.of(key))),
                     table.columnList(key.places(), Token::quoted),
                     source.qualified(parent.name()).sql(),
                     parent.columnList(key.parentPlaces(), Token::quoted),
-                    key.onDelete().name().replace('_', ' '),
+                    key.options().matchesFully() ? " MATCH FULL" : "",
+key.onDelete().name().replace('_', ' ') + (key.options().cleared().isEmpty() ? "" : " (" + table.columnList(key.options().cleared(), Token::quoted) + ")"),
                     key.onUpdate().name().replace('_', ' ') + key.attributes()));
       }
     }

@@ -96,7 +96,7 @@ public enum Signatures implements Provider {
       List<Integer> key =
           description
               .definition()
-              .primaryKey()
+              .immediatePrimaryKey()
               .map(ConstraintDefinition.Unique::places)
               .orElse(List.of());
       return List.of(new Index(description.name(), description.positions(key), !key.isEmpty()));

@@ -150,7 +150,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
     List<Row> attributes = keys.stream().map(key -> rows().attribute(own, key.field())).toList();
     List<Key> included = shown.included().stream().map(table::columnAt).map(this::key).toList();
     included.forEach(key -> rows().attribute(own, key.field()));
-    boolean isUnique = index.kind() != IndexDefinition.Kind.PLAIN;
+    boolean isUnique = table.shownKind(index) != IndexDefinition.Kind.PLAIN;
     Row row =
         rows()
             .add("pg_index")
@@ -159,7 +159,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
             .set("indnatts", keys.size() + included.size())
             .set("indnkeyatts", keys.size())
             .set("indisunique", isUnique)
-            .set("indisprimary", index.kind() == IndexDefinition.Kind.PRIMARY)
+            .set("indisprimary", table.shownKind(index) == IndexDefinition.Kind.PRIMARY).set("indimmediate", table.shownKind(index) == index.kind())
             .set("indnullsnotdistinct", index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL)
             .set("indisvalid", index.isFilled() && !SchemaChangeGuards.isGuard(name))
             .set(
@@ -250,7 +250,10 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .set("conindid", index)
         .set("confupdtype", code(key.onUpdate()))
         .set("confdeltype", code(key.onDelete()))
-        .set("confmatchtype", "s");
+        .set("confmatchtype", key.options().matchesFully() ? "f" : "s");
+if (!key.options().cleared().isEmpty()) {
+  row.set("confdelsetcols", numbers(table, key.options().cleared()));
+}
     rows().dependency(row, "n", "pg_class", Oids.of(parent));
     rows().dependency(row, "n", "pg_class", index);
   }

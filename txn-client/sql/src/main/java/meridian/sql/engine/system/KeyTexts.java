@@ -25,7 +25,7 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
   public String index(IndexDefinition index, String name, String options, boolean isPretty) {
     return "CREATE %sINDEX %s ON %s USING %s (%s)%s%s%s"
         .formatted(
-            index.kind() == IndexDefinition.Kind.PLAIN ? "" : "UNIQUE ",
+            table.shownKind(index) == IndexDefinition.Kind.PLAIN ? "" : "UNIQUE ",
             Identifiers.quoteIdent(name),
             isPretty ? catalog.printer().name(table) : new ObjectTexts(catalog).qualified(table),
             method(index),
@@ -80,7 +80,7 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
               + " ("
               + columnList(table, key.places())
               + ")"
-              + included(table.index(key.index()).orElseThrow());
+              + included(table.index(key.index()).orElseThrow()) + key.attributes();
       case ForeignKey key -> foreignKey(key);
     };
   }
@@ -92,8 +92,8 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
             columnList(table, key.places()),
             catalog.printer().name(parent),
             columnList(parent, key.parentPlaces()),
-            clause("UPDATE", key.onUpdate()),
-            clause("DELETE", key.onDelete()),
+            (key.options().matchesFully() ? " MATCH FULL" : "") + clause("UPDATE", key.onUpdate()),
+clause("DELETE", key.onDelete()) + (key.options().cleared().isEmpty() ? "" : " (" + columnList(table, key.options().cleared()) + ")"),
             key.attributes());
   }
 

@@ -78,8 +78,16 @@ public final class Backfill {
     var _ = writer().completeStored(row.values());
   }
 
-  public void checkForeignKey(ConstraintDefinition.ForeignKey definition, List<StoredRow> rows) {
-    var key = new ForeignKey(table, definition, context.catalog());
+  /// Checks rows against a constraint that has [KeyDoubt]s.
+  public void checkKey(ConstraintDefinition constraint, List<StoredRow> rows) {
+    KeyDoubt.checkAll(KeyDoubt.ofStored(table, constraint, rows), context);
+  }
+
+public void checkForeignKey(ConstraintDefinition.ForeignKey definition, List<StoredRow> rows) {
+    if (definition.options().matchesFully()) {
+  checkKey(definition, rows);
+}
+var key = new ForeignKey(table, definition, context.catalog());
     ForeignKey.checkAll(
         rows.stream()
             .flatMap(row -> key.afterChildChange(Optional.empty(), row.values()).stream())

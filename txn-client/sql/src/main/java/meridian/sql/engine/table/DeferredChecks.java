@@ -1,5 +1,10 @@
 package meridian.sql.engine.table;
 
+import java.util.stream.Collectors;
+import meridian.sql.catalog.ConstraintDefinition;
+import java.util.Map;
+import java.util.Objects;
+import meridian.sql.engine.tree.TableDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,18 +14,21 @@ import java.util.function.Predicate;
 import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.SqlError;
 
-/// The checks of foreign keys that a transaction has put off until its commit, and the modes that
+/// The checks of keys that a transaction has put off until its commit, and the modes that
 /// SET CONSTRAINTS has given them.
 public final class DeferredChecks {
   /// The effect of one SET CONSTRAINTS.
-  private record Mode(Predicate<ForeignKey> selects, boolean defers) {}
+  private record Mode(Predicate<String> selects, boolean defers) {}
 
   private final List<Mode> modes = new ArrayList<>();
 
   /// Checking replaces the list, so that a savepoint can keep the old one.
   private List<ForeignKey.Doubt> pending = new ArrayList<>();
 
-  private LongPredicate isSuspended = _ -> false;
+  /// The deferred keys that were violated at the end of their statements. It is replaced like that list.
+private List<KeyDoubt> violated = new ArrayList<>();
+
+private LongPredicate isSuspended = _ -> false;
 
   /// Names the tables whose changes neither cascade nor are checked before the commit, as after
   /// DISABLE TRIGGER ALL.
@@ -33,18 +41,27 @@ public final class DeferredChecks {
   }
 
   public boolean isEmpty() {
-    return pending.isEmpty();
+    return pending.isEmpty() && violated.isEmpty();
   }
 
   public boolean defers(ForeignKey.Doubt doubt) {
-    return isSuspended(doubt) || defers(doubt.key());
-  }
+    return isSuspended(doubt) || defers(doubt.key().definition()); }
 
-  private boolean defers(ForeignKey key) {
-    ConstraintTiming timing = key.definition().timing();
+/// Checks a doubt at the end of its statement, and keeps it if it holds and is deferred.
+public void settle(KeyDoubt doubt, StorageContext context) {
+  if (KeyDoubt.violated(List.of(doubt), context).isEmpty()) {
+    return;
+  }
+  if (!defers(doubt.constraint())) {
+    throw doubt.error(context);
+  }
+  violated.add(doubt);
+}
+
+private boolean defers(ConstraintDefinition key) { ConstraintTiming timing = key.timing();
     return timing.isDeferrable()
         && modes.reversed().stream()
-            .filter(mode -> mode.selects().test(key))
+            .filter(mode -> mode.selects().test(TableDescription.shownName(key.name())))
             .findFirst()
             .map(Mode::defers)
             .orElse(timing == ConstraintTiming.DEFERRED);
@@ -58,7 +75,7 @@ public final class DeferredChecks {
   ///
   /// @param names empty for all constraints
   public void setMode(List<String> names, boolean defers) {
-    modes.add(new Mode(key -> names.isEmpty() || names.contains(key.name()), defers));
+    modes.add(new Mode(key -> names.isEmpty() || names.contains(key), defers));
   }
 
   /// Checks the keys that are no longer deferred, or else all of them.
@@ -66,18 +83,26 @@ public final class DeferredChecks {
     var due = new ArrayList<ForeignKey.Doubt>();
     var later = new ArrayList<ForeignKey.Doubt>();
     under(context.catalog()).forEach(doubt -> (isFinal || !defers(doubt) ? due : later).add(doubt));
-    ForeignKey.checkAll(due, context.storage(), context);
+    Map<Boolean, List<KeyDoubt>> byDue = violated.stream().collect(Collectors.partitioningBy(doubt -> isFinal || !defers(doubt.constraint())));
+KeyDoubt.checkAll(Objects.requireNonNull(byDue.get(true)), context);
+ForeignKey.checkAll(due, context.storage(), context);
     pending = later;
+violated = new ArrayList<>(Objects.requireNonNull(byDue.get(false)));
   }
 
   /// Whether changes of a table have checks that wait for the commit.
   public boolean isPendingFor(long table) {
-    return pending.stream().anyMatch(doubt -> doubt.changedTable() == table && !isSuspended(doubt));
+    return pending.stream().anyMatch(doubt -> doubt.changedTable() == table && !isSuspended(doubt)) || violated.stream().anyMatch(doubt -> doubt.table() == table);
   }
 
   /// Refuses a schema change that would let a pending check escape.
   public void requireIntact(Schemas changed) {
     var _ = under(changed);
+for (KeyDoubt doubt : violated) {
+  if (changed.stored().table(doubt.table()).filter(table -> table.constraints().contains(doubt.constraint())).isEmpty()) {
+    throw SqlError.unsupported("changing a key while it has deferred checks", "run SET CONSTRAINTS ALL IMMEDIATE first");
+  }
+}
   }
 
   private List<ForeignKey.Doubt> under(Schemas catalog) {
@@ -104,10 +129,14 @@ public final class DeferredChecks {
   public Runnable savepoint() {
     List<ForeignKey.Doubt> list = pending;
     int size = pending.size();
+List<KeyDoubt> keys = violated;
+int keyCount = violated.size();
     int modeCount = modes.size();
     return () -> {
       pending = list;
       pending.subList(size, pending.size()).clear();
+violated = keys;
+violated.subList(keyCount, violated.size()).clear();
       modes.subList(modeCount, modes.size()).clear();
     };
   }

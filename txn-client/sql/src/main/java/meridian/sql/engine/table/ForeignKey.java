@@ -68,7 +68,13 @@ public final class ForeignKey {
     return child.description().positions(definition.places());
   }
 
-  /// A key that a change has put in doubt.
+  /// Returns the columns of a child that the action after a parent's deletion sets.
+  public List<Integer> clearedPositions() {
+    List<Integer> cleared = definition.options().cleared();
+    return cleared.isEmpty() ? childPositions() : child.description().positions(cleared);
+  }
+
+/// A key that a change has put in doubt.
   ///
   /// @param isOfParent whether it is the old key of a parent, rather than the new key of a child
   public record Doubt(ForeignKey key, List<Object> values, boolean isOfParent) {

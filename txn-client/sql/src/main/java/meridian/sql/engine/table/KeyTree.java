@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import java.util.zip.CRC32C;
 import java.util.ArrayList;
 import meridian.txn.Entry;
 import meridian.model.Key;

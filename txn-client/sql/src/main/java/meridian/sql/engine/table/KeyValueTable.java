@@ -159,8 +159,7 @@ public long number() {
   @Override
   public List<Integer> primaryKey() {
     return description
-        .definition()
-        .primaryKey()
+        .definition().immediatePrimaryKey()
         .filter(
             key ->
                 description

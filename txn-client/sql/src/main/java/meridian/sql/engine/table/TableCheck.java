@@ -1,5 +1,8 @@
 package meridian.sql.engine.table;
 
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.engine.tree.TableDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +63,9 @@ public final class TableCheck {
   /// Returns at most the first 100 problems.
   public List<Problem> run() {
     rowCheck().ifPresent(this::checkRowsAndEntries);
+if (problems.isEmpty()) {
+  KeyDoubt.constraintsOf(definition).stream().filter(one -> !SchemaChangeGuards.isGuard(one.name())).forEach(this::checkKey);
+}
     if (definition.placement() instanceof Placement.Copies copies) {
       checkCopies(copies);
     }
@@ -93,7 +99,16 @@ public final class TableCheck {
     }
   }
 
-  private void checkEntries(StoredIndex index, List<Entry> page, RowCheck check) {
+  /// This trusts the rows and their entries.
+  private void checkKey(ConstraintDefinition constraint) {
+    String name = TableDescription.shownName(constraint.name());
+    new Backfill(table, context).forEachPage(Batches.SIZE, page ->
+        KeyDoubt.violated(KeyDoubt.ofStored(table, constraint, page), context).stream()
+            .limit(Math.max(0, PROBLEMS_MAX - problems.size()))
+            .forEach(doubt -> problems.add(new Problem(name, doubt.error(context).part(SqlError.Part.DETAIL).orElseThrow()))));
+  }
+
+private void checkEntries(StoredIndex index, List<Entry> page, RowCheck check) {
     List<Optional<Key>> keys = page.stream().map(entry -> check.rowKey(entry.value())).toList();
     Map<Key, Value> found = getAll(keys.stream().flatMap(Optional::stream).toList());
     for (int i = 0; i < page.size(); i++) {

@@ -172,7 +172,7 @@ information_schema.referential_constraints
     (values ('a', 'NO ACTION'), ('c', 'CASCADE'), ('d', 'SET DEFAULT'), ('n', 'SET NULL'), ('r', 'RESTRICT'))
   select current_database() constraint_catalog, nspname constraint_schema, conname constraint_name,
     current_database() unique_constraint_catalog, schemaname unique_constraint_schema, indexrelname unique_constraint_name,
-    'NONE' match_option, u.name update_rule, d.name delete_rule
+    case confmatchtype when 'f' then 'FULL' else 'NONE' end match_option, u.name update_rule, d.name delete_rule
   from pg_constraint join pg_namespace n on n.oid = connamespace left join pg_stat_all_indexes on indexrelid = conindid
     join actions u on u.code = confupdtype join actions d on d.code = confdeltype
 
