@@ -145,7 +145,7 @@ class BinderTest extends Cases {
   void missingFeaturesAreNamed() {
     Map.of(
             "create event trigger g on sql_drop execute function f()", "CREATE EVENT TRIGGER",
-            "create or replace procedure f() as $$ select 1; $$ language sql", "CREATE PROCEDURE",
+            "create aggregate f(int) (sfunc = int4pl, stype = int)", "CREATE AGGREGATE",
             "do $$ $$ language plperl", "language",
             "create table p(a int) partition by range (a)", "PARTITION BY",
             "create table p(a tsvector)", "tsvector",

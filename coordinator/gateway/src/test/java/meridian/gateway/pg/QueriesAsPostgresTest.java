@@ -2,6 +2,7 @@ package meridian.gateway.pg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -83,15 +84,15 @@ class QueriesAsPostgresTest {
   }
 
   @Test
-  void onlyADeferrableUniqueKeyCausesAWarning() throws IOException, SQLException {
+  void aDeferredKeyIsCheckedByTheCommit() throws IOException, SQLException {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect();
         Statement statement = ours.createStatement()) {
       statement.execute("create table t(a int primary key deferrable initially deferred)");
-      assertTrue(String.valueOf(statement.getWarnings()).contains("DEFERRABLE has no effect"));
-      statement.execute(
-          "create table u(a int primary key not deferrable, b int references t deferrable)");
       assertNull(statement.getWarnings());
+      ours.setAutoCommit(false);
+      statement.execute("insert into t values (1), (1)");
+      assertEquals("23505", assertThrows(SQLException.class, ours::commit).getSQLState());
     }
   }
 

@@ -119,9 +119,7 @@ final class PostgresScript {
     if (isFile && in.peek(1).is("DATABASE")) {
       return manageDatabase(sql, in);
     }
-    if (isDump && in.is("ALTER", "TABLE")) {
-      return withImmediateKey(sql, in);
-    }
+
     if (isDump && isOfPublicSchema(in)) {
       return TranslatedStatement.skip(sql, "the schema public always exists");
     }
@@ -134,22 +132,6 @@ final class PostgresScript {
             .orElseThrow(
                 () -> SqlError.unsupported("the encoding " + name, ClientEncoding.CHOICES));
     encoding = isFile ? named : encoding;
-  }
-
-  /// Only a foreign key can be deferred here. Any other key still refuses the same rows.
-  private static TranslatedStatement withImmediateKey(String sql, Tokens in) {
-    boolean isKey = false;
-    for (; !in.isAtEnd() && !in.is(",") && !in.is("DEFERRABLE"); in.skip()) {
-      isKey |= in.is("UNIQUE") || in.is("PRIMARY", "KEY");
-    }
-    int end = in.offset();
-    boolean isDeferrable = isKey && !in.peek(-1).is("NOT") && in.take("DEFERRABLE");
-    in.takeAny("INITIALLY DEFERRED", "INITIALLY IMMEDIATE");
-    return isDeferrable && in.isAtEnd()
-        ? new TranslatedStatement(
-            List.of(sql.substring(0, end)),
-            Optional.of("skipped DEFERRABLE: a unique key is checked whenever a row changes"))
-        : TranslatedStatement.run(sql);
   }
 
   private static boolean isOfPublicSchema(Tokens in) {

@@ -171,14 +171,14 @@ class ForeignDumpTest {
   }
 
   @Test
-  void aDeferrableUniqueKeyBecomesImmediate() throws IOException {
+  void aUniqueKeyStaysDeferrable() throws IOException {
     sql.run(
         PG_DUMP
             + """
             CREATE TABLE public.t (a int);
             ALTER TABLE ONLY public.t ADD CONSTRAINT k UNIQUE (a) DEFERRABLE INITIALLY DEFERRED;
             """);
-    assertTrue(sql.errors().contains("line 3: skipped DEFERRABLE"), sql::errors);
+    sql.run("begin; insert into t values (1), (1); delete from t; commit");
     assertRefused("insert into t values (1), (1)", "23505");
   }
 
@@ -308,7 +308,8 @@ class ForeignDumpTest {
     sql.run("create table t(a text)");
     assertRefused(POSTGRES + "CREATE POLICY own ON public.t;", "POLICY is not");
     assertRefused(
-        POSTGRES + "CREATE PROCEDURE f() AS $_$ a; $$ b; $_$;", "PROCEDURE is not supported");
+        POSTGRES + "CREATE PROCEDURE f() LANGUAGE plperl AS $_$ a; $$ b; $_$;",
+        "plperl is not supported");
     assertRefused(
         POSTGRES + "CREATE UNIQUE INDEX i ON public.t USING btree (soundslike(a));", "soundslike");
     assertRefused(

@@ -1,6 +1,7 @@
 package meridian.sql.catalog;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +22,7 @@ import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.FunctionTypes;
 import meridian.txn.Entry;
 
 /// One immutable version of the SQL schema: the definitions of all tables, views and sequences.
@@ -150,9 +152,24 @@ public record Catalog(
     return find(Definition.UserType.class, name);
   }
 
-  /// Returns the enums and domains that a table uses.
+  /// Returns a type, and the domains and composite types whose values hold its values.
+  public List<Definition.UserType> containersOf(Definition.UserType type) {
+    var found = new ArrayList<>(List.of(type));
+    for (int i = 0; i < found.size(); i++) {
+      String name = qualified(found.get(i).name()).sql();
+      all(Definition.UserType.class).stream()
+          .filter(outer -> outer.types().stream().anyMatch(text -> FunctionTypes.isOf(text, name)))
+          .filter(outer -> !found.contains(outer))
+          .forEach(found::add);
+    }
+    return found;
+  }
+
+  /// Returns the user's types that a table uses, also within other types.
   public List<Definition.UserType> typesOf(TableDefinition table) {
-    return all(Definition.UserType.class).stream().filter(type -> type.isUsedBy(table)).toList();
+    return all(Definition.UserType.class).stream()
+        .filter(type -> containersOf(type).stream().anyMatch(one -> one.isUsedBy(table)))
+        .toList();
   }
 
   /// By itself, `equalsIgnoreCase` would let a type with a dotless i in its name hide `bigint`.
@@ -187,8 +204,9 @@ public record Catalog(
   public Catalog with(Definition definition) {
     var changed = new TreeMap<>(definitions);
     changed.put(definition.number(), definition);
-    long last = Temporary.has(definition.number()) ? numberLast : Math.max(numberLast, definition.number());
-return new Catalog(version, last, changed, extent);
+    long last =
+        Temporary.has(definition.number()) ? numberLast : Math.max(numberLast, definition.number());
+    return new Catalog(version, last, changed, extent);
   }
 
   public Catalog mapTables(UnaryOperator<TableDefinition> change) {
@@ -314,8 +332,11 @@ return new Catalog(version, last, changed, extent);
   public Catalog nextVersion(Catalog edited) {
     Catalog stored = Temporary.without(this);
     Catalog wanted = Temporary.without(edited);
-    boolean isPrivate = !Temporary.in(this).equals(Temporary.in(edited)) && stored.definitions.equals(wanted.definitions);
-    return Temporary.with(isPrivate ? stored : stored.nextStoredVersion(wanted), Temporary.in(edited));
+    boolean isPrivate =
+        !Temporary.in(this).equals(Temporary.in(edited))
+            && stored.definitions.equals(wanted.definitions);
+    return Temporary.with(
+        isPrivate ? stored : stored.nextStoredVersion(wanted), Temporary.in(edited));
   }
 
   private Catalog nextStoredVersion(Catalog edited) {
@@ -394,7 +415,8 @@ return new Catalog(version, last, changed, extent);
   private List<Long> referencedTables(Definition definition) {
     return switch (definition) {
       case TableDefinition table -> table.parents();
-      case Definition.UserType type -> tablesWhere(type::isUsedBy);
+      case Definition.UserType type ->
+          containersOf(type).stream().flatMap(one -> tablesWhere(one::isUsedBy).stream()).toList();
       case Definition.Trigger trigger ->
           table(trigger.table()).stream().map(TableDefinition::number).toList();
       // Any trigger may call it, and a writer reads only the stamp of its table.

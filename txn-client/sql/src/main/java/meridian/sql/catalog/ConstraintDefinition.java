@@ -1,7 +1,7 @@
 package meridian.sql.catalog;
 
-import java.util.function.UnaryOperator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import meridian.sql.syntax.ConstraintTiming;
 
 /// The definition of a table constraint.
@@ -48,16 +48,21 @@ public sealed interface ConstraintDefinition {
               key.parentPlaces,
               key.key,
               key.onDelete,
-              key.onUpdate, timing, isValid, key.options);
+              key.onUpdate,
+              timing,
+              isValid,
+              key.options);
     };
   }
 
-  /// A UNIQUE or PRIMARY KEY constraint. A transaction can have duplicates of a deferrable one, so the
-  /// index of that is plain.
+  /// A UNIQUE or PRIMARY KEY constraint. A transaction can have duplicates of a deferrable one, so
+  /// the index of that is plain.
   ///
   /// @param index the number of the index that enforces it
   /// @param isPrimary whether it is the primary key
-  record Unique(String name, List<Integer> places, int index, boolean isPrimary, ConstraintTiming timing) implements ConstraintDefinition {
+  record Unique(
+      String name, List<Integer> places, int index, boolean isPrimary, ConstraintTiming timing)
+      implements ConstraintDefinition {
     public static final String IMPLIED_PREFIX = "implied#";
 
     public Unique {
@@ -68,7 +73,7 @@ public sealed interface ConstraintDefinition {
       this(name, places, index, isPrimary, ConstraintTiming.NOT_DEFERRABLE);
     }
 
-/// Whether it exists only because a foreign key references a unique index, and must name a
+    /// Whether it exists only because a foreign key references a unique index, and must name a
     /// constraint.
     public boolean isImplied() {
       return name.startsWith(IMPLIED_PREFIX);
@@ -97,7 +102,10 @@ public sealed interface ConstraintDefinition {
       String key,
       Action onDelete,
       Action onUpdate,
-      ConstraintTiming timing, boolean isValid, Options options) implements ConstraintDefinition {
+      ConstraintTiming timing,
+      boolean isValid,
+      Options options)
+      implements ConstraintDefinition {
     /// The rare clauses of a foreign key.
     ///
     /// @param matchesFully whether a row must have NULL in all its columns or in none
@@ -105,6 +113,7 @@ public sealed interface ConstraintDefinition {
     public record Options(boolean matchesFully, List<Integer> cleared) {
       public static final Options NONE = new Options(false, List.of());
     }
+
     public ForeignKey {
       places = List.copyOf(places);
       parentPlaces = List.copyOf(parentPlaces);
@@ -120,7 +129,18 @@ public sealed interface ConstraintDefinition {
         Action onDelete,
         Action onUpdate,
         ConstraintTiming timing) {
-      this(name, places, index, parent, parentPlaces, key, onDelete, onUpdate, timing, true, Options.NONE);
+      this(
+          name,
+          places,
+          index,
+          parent,
+          parentPlaces,
+          key,
+          onDelete,
+          onUpdate,
+          timing,
+          true,
+          Options.NONE);
     }
 
     /// Whether a deletion or an update of the parent can change its children.
@@ -129,11 +149,32 @@ public sealed interface ConstraintDefinition {
     }
 
     public ForeignKey with(Options other) {
-      return new ForeignKey(name, places, index, parent, parentPlaces, key, onDelete, onUpdate, timing, isValid, other);
+      return new ForeignKey(
+          name,
+          places,
+          index,
+          parent,
+          parentPlaces,
+          key,
+          onDelete,
+          onUpdate,
+          timing,
+          isValid,
+          other);
     }
 
     ForeignKey mapPlaces(UnaryOperator<List<Integer>> change) {
-      return new ForeignKey(name, change.apply(places), index, parent, parentPlaces, key, onDelete, onUpdate, timing, isValid,
+      return new ForeignKey(
+          name,
+          change.apply(places),
+          index,
+          parent,
+          parentPlaces,
+          key,
+          onDelete,
+          onUpdate,
+          timing,
+          isValid,
           new Options(options.matchesFully, change.apply(options.cleared)));
     }
 
@@ -145,7 +186,12 @@ public sealed interface ConstraintDefinition {
           otherIndex,
           otherParent,
           parentPlaces,
-          otherKey, onDelete, onUpdate, timing, isValid, options);
+          otherKey,
+          onDelete,
+          onUpdate,
+          timing,
+          isValid,
+          options);
     }
   }
 

@@ -138,6 +138,7 @@ public final class Databases {
       table.keys().stamps().forEach(tx::delete);
     }
     Catalog.markDropped(tx, database);
+    StoredSetting.delete(tx, one -> one.database().equals(Optional.of(database)));
     tx.delete(key(name));
     tx.put(dropped(database), Value.number(database.number()));
   }

@@ -218,7 +218,7 @@ public sealed interface Definition {
   /// A domain. Its columns have its base type, and a copy of its default.
   ///
   /// @param type the base type, in the form of [ColumnDefinition#type]
-  /// @param source the base type as written
+  /// @param source the base type as written, or a user's type as in a signature
   record Domain(
       long number,
       String name,
@@ -230,6 +230,13 @@ public sealed interface Definition {
       implements UserType {
     public Domain with(Optional<IndexExpressions.Term> otherInitial, List<Check> otherChecks) {
       return new Domain(number, name, type, source, isNullable, otherInitial, otherChecks);
+    }
+
+    @Override
+    public List<String> types() {
+      return source.contains(".") && !source.toLowerCase(Locale.ROOT).contains("pg_catalog")
+          ? List.of(source)
+          : List.of();
     }
 
     /// Returns a copy with its default and its checks changed.
@@ -248,7 +255,7 @@ public sealed interface Definition {
     }
   }
 
-  /// A composite type. No column has it, so no stored row depends on its attributes.
+  /// A composite type. Its attributes never change, because stored rows depend on them.
   record CompositeType(long number, String name, List<Attribute> attributes) implements UserType {
     /// @param type a built-in type with its modifier, or a qualified name as in a signature
     public record Attribute(String name, String type) {}
@@ -257,6 +264,7 @@ public sealed interface Definition {
       attributes = List.copyOf(attributes);
     }
 
+    @Override
     public List<String> types() {
       return attributes.stream().map(Attribute::type).toList();
     }
@@ -281,6 +289,11 @@ public sealed interface Definition {
     Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|(\\+\\p{XDigit}{6}|\\p{XDigit}{4}))");
 
     UserType identified(long otherNumber, String otherName);
+
+    /// The types of which it consists. The user's among them are named as in a signature.
+    default List<String> types() {
+      return List.of();
+    }
 
     /// Whether stored SQL names this type.
     default boolean isUsedIn(String storedSql) {

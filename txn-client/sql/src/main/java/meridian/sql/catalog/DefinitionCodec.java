@@ -167,9 +167,17 @@ final class DefinitionCodec {
     out.text(table.contents().name());
     write(out, table.placement());
     out.integer(DIALECT);
-    List<ConstraintDefinition.ForeignKey> keys = table.constraints(ConstraintDefinition.ForeignKey.class);
-boolean hasKeyOptions = !isFormer && keys.stream().anyMatch(key -> !key.options().equals(ConstraintDefinition.ForeignKey.Options.NONE));
-boolean hasAdditions = !isFormer && (hasKeyOptions ||!table.constraints().stream().allMatch(ConstraintDefinition::isValid)
+    List<ConstraintDefinition.ForeignKey> keys =
+        table.constraints(ConstraintDefinition.ForeignKey.class);
+    boolean hasKeyOptions =
+        !isFormer
+            && keys.stream()
+                .anyMatch(
+                    key -> !key.options().equals(ConstraintDefinition.ForeignKey.Options.NONE));
+    boolean hasAdditions =
+        !isFormer
+            && (hasKeyOptions
+                || !table.constraints().stream().allMatch(ConstraintDefinition::isValid)
                 || table.indexes().stream().anyMatch(one -> !one.declared().included().isEmpty()));
     boolean hasIndexDeclarations =
         hasAdditions
@@ -193,9 +201,12 @@ boolean hasAdditions = !isFormer && (hasKeyOptions ||!table.constraints().stream
       table.constraints().forEach(one -> out.bool(one.isValid()));
       table.indexes().forEach(one -> writeAll(out, one.declared().included(), out::integer));
     }
-if (hasKeyOptions) {
-  keys.forEach(key -> writeAll(out.bool(key.options().matchesFully()), key.options().cleared(), out::integer));
-}
+    if (hasKeyOptions) {
+      keys.forEach(
+          key ->
+              writeAll(
+                  out.bool(key.options().matchesFully()), key.options().cleared(), out::integer));
+    }
   }
 
   private static void write(TupleWriter out, Placement placement) {
@@ -387,21 +398,33 @@ if (hasKeyOptions) {
     }
     // Only format 5 has these.
     if (!in.isAtEnd()) {
-  table = table.mapConstraints(one -> one.valid(in.bool())).mapIndexes(one -> one.with(one.declared().including(places(in))));
-}
-if (!in.isAtEnd()) {
-  table = table.mapConstraints(one -> one instanceof ConstraintDefinition.ForeignKey key
-      ? key.with(new ConstraintDefinition.ForeignKey.Options(in.bool(), places(in))) : one);
-}
-return table;
-}
+      table =
+          table
+              .mapConstraints(one -> one.valid(in.bool()))
+              .mapIndexes(one -> one.with(one.declared().including(places(in))));
+    }
+    if (!in.isAtEnd()) {
+      table =
+          table.mapConstraints(
+              one ->
+                  one instanceof ConstraintDefinition.ForeignKey key
+                      ? key.with(new ConstraintDefinition.ForeignKey.Options(in.bool(), places(in)))
+                      : one);
+    }
+    return table;
+  }
 
-/// A key with a unique index is checked at once, whatever an earlier format has recorded.
-private static ConstraintDefinition timed(ConstraintDefinition constraint, ConstraintTiming timing, TableDefinition table) {
-  return constraint instanceof ConstraintDefinition.Unique key
-      && table.index(key.index()).filter(index -> index.kind() == IndexDefinition.Kind.PLAIN).isEmpty()
-      ? constraint : constraint.timed(timing);
-}
+  /// A key with a unique index is checked at once, whatever an earlier format has recorded.
+  private static ConstraintDefinition timed(
+      ConstraintDefinition constraint, ConstraintTiming timing, TableDefinition table) {
+    return constraint instanceof ConstraintDefinition.Unique key
+            && table
+                .index(key.index())
+                .filter(index -> index.kind() == IndexDefinition.Kind.PLAIN)
+                .isEmpty()
+        ? constraint
+        : constraint.timed(timing);
+  }
 
   private static ColumnDeclaration declaration(TupleReader in) {
     return new ColumnDeclaration(in.text(), optional(in, in::text), readAll(in, in::integer));

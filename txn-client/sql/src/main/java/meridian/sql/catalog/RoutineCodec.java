@@ -1,8 +1,10 @@
 package meridian.sql.catalog;
 
+import java.util.Optional;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.SettingClause;
 import meridian.sql.syntax.TriggerSource;
 
 /// Encodes the fields of functions and triggers; see [DefinitionCodec].
@@ -16,11 +18,19 @@ final class RoutineCodec {
         out, source.parameters(), one -> out.text(one.name()).text(one.type()));
     out.text(source.result()).bool(source.isSql()).text(source.body());
     out.text(source.volatility().name()).bool(source.isStrict()).text(function.comment());
-    if (!source.parameters().stream().allMatch(FunctionSource.Parameter::isPlain)) {
+    FunctionSource.Traits traits = source.traits();
+    boolean hasTraits = !traits.equals(FunctionSource.Traits.NONE);
+    if (hasTraits || !source.parameters().stream().allMatch(FunctionSource.Parameter::isPlain)) {
       for (FunctionSource.Parameter one : source.parameters()) {
         out.text(one.mode().name());
         one.initial().ifPresentOrElse(out::text, out::nullValue);
       }
+    }
+    if (hasTraits) {
+      out.bool(traits.isProcedure());
+      traits.definer().ifPresentOrElse(out::text, out::nullValue);
+      DefinitionCodec.writeAll(
+          out, traits.settings(), one -> out.text(one.name()).text(one.value().orElseThrow()));
     }
   }
 
@@ -35,11 +45,16 @@ final class RoutineCodec {
             FunctionSource.Volatility.valueOf(in.text()),
             in.bool());
     String comment = in.text();
+    source = in.isAtEnd() ? source : source.mapParameters(one -> completed(one, in));
     return new Definition.Routine(
-        number,
-        name,
-        in.isAtEnd() ? source : source.mapParameters(one -> completed(one, in)),
-        comment);
+        number, name, in.isAtEnd() ? source : source.with(traits(in)), comment);
+  }
+
+  private static FunctionSource.Traits traits(TupleReader in) {
+    return new FunctionSource.Traits(
+        in.bool(),
+        DefinitionCodec.optional(in, in::text),
+        DefinitionCodec.readAll(in, () -> new SettingClause(in.text(), Optional.of(in.text()))));
   }
 
   private static FunctionSource.Parameter completed(

@@ -244,7 +244,11 @@ public record TableDefinition(
                 switch (one) {
                   case ConstraintDefinition.Unique key ->
                       new ConstraintDefinition.Unique(
-                          key.name(), all.apply(key.places()), key.index(), key.isPrimary(), key.timing());
+                          key.name(),
+                          all.apply(key.places()),
+                          key.index(),
+                          key.isPrimary(),
+                          key.timing());
                   case ConstraintDefinition.ForeignKey key -> key.mapPlaces(all);
                   case ConstraintDefinition.Check check -> check;
                 });
@@ -295,7 +299,11 @@ public record TableDefinition(
     return switch (constraint) {
       case ConstraintDefinition.Unique key ->
           new ConstraintDefinition.Unique(
-              key.name(), key.places(), key.index() == from ? to : key.index(), key.isPrimary(), key.timing());
+              key.name(),
+              key.places(),
+              key.index() == from ? to : key.index(),
+              key.isPrimary(),
+              key.timing());
       case ConstraintDefinition.ForeignKey key ->
           key.linking(key.index() == from ? to : key.index(), key.parent(), key.key());
       case ConstraintDefinition.Check check -> check;
@@ -334,7 +342,9 @@ public record TableDefinition(
   }
 
   public List<ConstraintDefinition.Unique> deferrableKeys() {
-    return constraints(ConstraintDefinition.Unique.class).stream().filter(key -> key.timing().isDeferrable()).toList();
+    return constraints(ConstraintDefinition.Unique.class).stream()
+        .filter(key -> key.timing().isDeferrable())
+        .toList();
   }
 
   /// Returns the primary key, unless it is deferrable and so does not always identify a row.
@@ -344,12 +354,14 @@ public record TableDefinition(
 
   /// Returns the kind that users see of an index, which for that of a deferrable key is not plain.
   public IndexDefinition.Kind shownKind(IndexDefinition index) {
-    return deferrableKeys().stream().filter(key -> key.index() == index.number())
+    return deferrableKeys().stream()
+        .filter(key -> key.index() == index.number())
         .map(key -> key.isPrimary() ? IndexDefinition.Kind.PRIMARY : IndexDefinition.Kind.UNIQUE)
-        .findFirst().orElse(index.kind());
+        .findFirst()
+        .orElse(index.kind());
   }
 
-boolean hasDeferrableConstraint() {
+  boolean hasDeferrableConstraint() {
     return constraints.stream().anyMatch(one -> one.timing().isDeferrable());
   }
 

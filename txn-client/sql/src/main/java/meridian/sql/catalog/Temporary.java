@@ -59,13 +59,12 @@ public final class Temporary {
     }
     var all = new TreeMap<>(catalog.definitions().headMap(first(catalog.database())));
     all.putAll(temporary);
-    return new Catalog(catalog.version(), catalog.numberLast(), all, catalog.extent(), catalog.former());
+    return new Catalog(
+        catalog.version(), catalog.numberLast(), all, catalog.extent(), catalog.former());
   }
 
   /// Returns the part of a session's catalog that the store has.
   public static Catalog without(Catalog catalog) {
     return with(catalog, Map.of());
   }
-
-
 }

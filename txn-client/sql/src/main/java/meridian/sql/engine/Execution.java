@@ -7,6 +7,7 @@ import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SettingClause;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ public interface Execution extends StorageContext, Sequences.Owner {
 
   /// Runs some work, and undoes its changes if it throws.
   <T> T subtransaction(Supplier<T> work);
+
+  /// Runs some work with other values of settings.
+  void withSettings(List<SettingClause> assignments, Runnable work);
 
   /// Sends a message with a severity such as `NOTICE` to the client.
   void notice(String severity, SqlError message);

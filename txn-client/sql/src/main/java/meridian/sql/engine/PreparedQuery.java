@@ -44,6 +44,7 @@ public final class PreparedQuery {
   private final Command plan;
   private final Optional<Statement.Explain> explain;
   private final List<Type<?>> parameterTypes;
+  private final Optional<List<Optional<Expr>>> outputArguments;
   private final Dependencies dependencies;
   private final boolean readsCatalog;
   private final boolean isOneRequest;
@@ -60,6 +61,7 @@ public final class PreparedQuery {
   private PreparedQuery(
       Binder.BoundCommand bound, Optional<Statement.Explain> explain, Context context) {
     this.explain = explain;
+    this.outputArguments = bound.outputArguments();
     this.parameterTypes = bound.parameterTypes();
     this.dependencies = new Dependencies(bound.command());
     this.readsCatalog = bound.readsCatalog() || dependencies.readsCatalog;
@@ -142,9 +144,15 @@ public final class PreparedQuery {
       return Optional.of(PLAN_FIELDS);
     }
     return switch (plan.main()) {
+      case Command.Query _ when outputArguments.equals(Optional.of(List.of())) -> Optional.empty();
       case Command.Query query -> Optional.of(query.fields());
       case Command.Write write -> write.change().returning().map(Change.Returning::fields);
     };
+  }
+
+  /// Returns the arguments of CALL for the columns of its result. One that is omitted is empty.
+  public List<Optional<Expr>> outputArguments() {
+    return outputArguments.orElse(List.of());
   }
 
   /// Returns the columns of the rows that [#load] takes.
@@ -282,6 +290,12 @@ public final class PreparedQuery {
         && change.command().equals("INSERT")
         && context instanceof StorageContext stored) {
       stored.countInserts(change.table().description().definition(), output.count());
+    }
+    if (outputArguments.isPresent()) {
+      List<@Nullable Object[]> outputs = guarded(() -> output.rows().next(1));
+      return result().isEmpty()
+          ? StatementResult.of("CALL")
+          : new StatementResult("CALL", result(), Batches.of(outputs.iterator()), 0);
     }
     return new StatementResult(
         plan.main() instanceof Command.Write write ? write.change().command() : "SELECT",

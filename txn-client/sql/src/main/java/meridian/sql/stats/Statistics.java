@@ -1,6 +1,5 @@
 package meridian.sql.stats;
 
-import meridian.sql.catalog.Temporary;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +22,7 @@ import meridian.model.Timestamp;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableKeys;
+import meridian.sql.catalog.Temporary;
 import meridian.txn.Entry;
 
 /// A session's access to statistics. All sessions of a cluster connection share one cache.
@@ -180,8 +180,8 @@ public final class Statistics {
     }
   }
 
-  /// A sample of rows from several tablespaces could be stored in none of them, and the store has no
-  /// rows of a temporary table.
+  /// A sample of rows from several tablespaces could be stored in none of them, and the store has
+  /// no rows of a temporary table.
   private static boolean canHave(TableKeys keys) {
     return keys.placement() instanceof Placement.Copies && !Temporary.has(keys.table());
   }

@@ -25,7 +25,8 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
     if (in.take("RENAME", "TO")) {
       return new SchemaStatement.Rename(target, ifExists, in.name());
     }
-    if (WITH_COLUMNS.contains(kind) && in.take("RENAME")) {
+    if ((WITH_COLUMNS.contains(kind) || (kind == Kind.DOMAIN && in.peek(1).is("CONSTRAINT")))
+        && in.take("RENAME")) {
       Kind part =
           in.takeAny("COLUMN", "CONSTRAINT").equals("CONSTRAINT") ? Kind.CONSTRAINT : Kind.COLUMN;
       String from = in.name();
@@ -57,6 +58,13 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
             target.name(), ifExists, new SequenceParser(in).all());
       }
       case TYPE -> label(target.name());
+      case DOMAIN -> new SchemaStatement.AlterDomain(target.name(), domainAction());
+      case FUNCTION, PROCEDURE, ROUTINE -> {
+        if (in.peek().isAny(Token.words("AS LANGUAGE DEPENDS NO"))) {
+          throw refusal(kind);
+        }
+        yield new SchemaStatement.AlterFunction(target, new FunctionParser(in).options());
+      }
       default -> throw refusal(kind);
     };
   }
@@ -85,6 +93,22 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
         ifNotExists,
         side.equals("BEFORE"),
         side.isEmpty() ? Optional.empty() : Optional.of(in.string()));
+  }
+
+  private TableAction domainAction() {
+    if (in.peek(1).is("DEFAULT") || in.peek(1).is("NOT")) {
+      if (!in.is("SET") && !in.is("DROP")) {
+        throw refusal(Kind.DOMAIN);
+      }
+      return new TableAction.AlterColumn("value", columnChange());
+    }
+    if (in.take("ADD")) {
+      return new TableAction.AddConstraint(elements.constraint());
+    }
+    if (!in.is("DROP", "CONSTRAINT") && !in.is("VALIDATE")) {
+      throw in.unexpected();
+    }
+    return action();
   }
 
   private TableAction action() {

@@ -58,6 +58,14 @@ public sealed interface Control extends Statement {
   /// REINDEX INDEX or REINDEX TABLE.
   record Reindex(boolean isIndex, List<String> name) implements Control {}
 
+  /// ALTER DATABASE or ALTER ROLE with SET or RESET.
+  ///
+  /// @param database empty for all
+  /// @param role empty for all, and an empty text for the session's user
+  record SetDefault(
+      String command, Optional<String> database, Optional<String> role, SettingClause clause)
+      implements Control {}
+
   /// A statement on a whole database.
   sealed interface OnDatabase extends Control {
     String name();

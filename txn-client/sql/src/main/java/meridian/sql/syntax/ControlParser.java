@@ -20,6 +20,10 @@ record ControlParser(Tokens in) {
 
   private Optional<Statement> afterVerb(String verb) {
     if (Set.of("CREATE", "ALTER", "DROP").contains(verb) && (in.is("USER") || in.is("ROLE"))) {
+      if (verb.equals("ALTER") && in.peek(2).isAny(Token.words("SET RESET IN"))) {
+        return whole(
+            "ALTER ROLE name [IN DATABASE name] SET name = value | RESET name", this::roleSetting);
+      }
       throw new SqlError(
           "0A000", "users and roles belong to the cluster: see `meridian admin user --help`");
     }
@@ -60,6 +64,23 @@ record ControlParser(Tokens in) {
       throw in.expected("the end of the statement");
     }
     return Optional.of(statement);
+  }
+
+  private Statement roleSetting() {
+    in.next();
+    Optional<String> role =
+        in.take("ALL")
+            ? Optional.empty()
+            : Optional.of(
+                in.takeAny("CURRENT_USER", "CURRENT_ROLE", "SESSION_USER").isEmpty()
+                    ? in.label()
+                    : "");
+    Optional<String> database =
+        in.take("IN", "DATABASE") ? Optional.of(in.name()) : Optional.empty();
+    if (!SettingClause.isNext(in)) {
+      throw in.expected("SET or RESET");
+    }
+    return new Control.SetDefault("ALTER ROLE", database, role, SettingClause.parse(in));
   }
 
   private Statement constraints() {

@@ -9,18 +9,21 @@ import meridian.sql.syntax.SchemaStatement.Kind;
 
 /// Parses CREATE, from after that word.
 record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
-  private static final Set<Kind> MAY_BE_TEMPORARY = EnumSet.of(Kind.TABLE, Kind.VIEW, Kind.SEQUENCE);
-  private static final Set<Kind> REPLACEABLE = EnumSet.of(Kind.VIEW, Kind.FUNCTION, Kind.TRIGGER);
+  private static final Set<Kind> MAY_BE_TEMPORARY =
+      EnumSet.of(Kind.TABLE, Kind.VIEW, Kind.SEQUENCE);
+  private static final Set<Kind> REPLACEABLE =
+      EnumSet.of(Kind.VIEW, Kind.FUNCTION, Kind.PROCEDURE, Kind.TRIGGER);
 
   Statement statement() {
     boolean replaces = in.take("OR", "REPLACE");
     boolean isTemporary = isTemporary(in);
-if (!isTemporary && (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE"))) {
-  in.take("UNLOGGED");
-}
+    if (!isTemporary && (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE"))) {
+      in.take("UNLOGGED");
+    }
     boolean isUnique = in.peek(1).is("INDEX") && in.take("UNIQUE");
     Kind kind = common.kind("CREATE");
-    if ((replaces && !REPLACEABLE.contains(kind)) || (isTemporary && !MAY_BE_TEMPORARY.contains(kind))) {
+    if ((replaces && !REPLACEABLE.contains(kind))
+        || (isTemporary && !MAY_BE_TEMPORARY.contains(kind))) {
       throw in.unexpected();
     }
     return switch (kind) {
@@ -40,14 +43,16 @@ if (!isTemporary && (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE"))) {
         in.take("AS");
         yield new SchemaStatement.CreateDomain(name, common.elements().column("value"));
       }
-      case FUNCTION -> new FunctionParser(in).function(replaces);
+      case FUNCTION, PROCEDURE -> new FunctionParser(in).function(replaces, kind == Kind.PROCEDURE);
       case TRIGGER -> new FunctionParser(in).trigger(replaces, common.elements());
-      case COLUMN, CONSTRAINT -> throw in.unexpected();
+      case COLUMN, CONSTRAINT, ROUTINE -> throw in.unexpected();
     };
   }
 
   static boolean isTemporary(Tokens in) {
-    return !in.takeAny("TEMP", "TEMPORARY", "LOCAL TEMP", "LOCAL TEMPORARY", "GLOBAL TEMP", "GLOBAL TEMPORARY").isEmpty();
+    return !in.takeAny(
+            "TEMP", "TEMPORARY", "LOCAL TEMP", "LOCAL TEMPORARY", "GLOBAL TEMP", "GLOBAL TEMPORARY")
+        .isEmpty();
   }
 
   /// Reads the name of a new relation.
@@ -55,16 +60,19 @@ if (!isTemporary && (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE"))) {
     int at = in.offset();
     List<String> name = in.qualifiedName();
     if (isTemporary && name.size() > 1 && !name.get(name.size() - 2).startsWith("pg_temp")) {
-      throw new SqlError("42P16", "cannot create temporary relation in non-temporary schema").at(at);
+      throw new SqlError("42P16", "cannot create temporary relation in non-temporary schema")
+          .at(at);
     }
     return isTemporary && name.size() == 1 ? List.of("pg_temp", name.getFirst()) : name;
   }
 
-private boolean ifNotExists() {
+  private boolean ifNotExists() {
     return in.take("IF", "NOT", "EXISTS");
   }
 
-  private Statement table(Kind kind, boolean isTemporary) { boolean ifNotExists = ifNotExists(); List<String> name = name(in, isTemporary);
+  private Statement table(Kind kind, boolean isTemporary) {
+    boolean ifNotExists = ifNotExists();
+    List<String> name = name(in, isTemporary);
     in.refuse("OF", "list the columns");
     boolean hasElements =
         kind == Kind.TABLE
@@ -76,9 +84,15 @@ private boolean ifNotExists() {
             hasElements ? in.enclosedList(common.elements()::element) : List.of());
     List<String> columns = hasElements ? List.of() : in.names();
     List<PlacementClause> placement = placement(elements);
-Optional<SchemaStatement.OnCommit> onCommit = kind == Kind.TABLE && in.take("ON", "COMMIT")
-  ? Optional.of(SchemaStatement.OnCommit.valueOf(in.expectAny("PRESERVE ROWS", "DELETE ROWS", "DROP").replace(' ', '_'))) : Optional.empty();
-in.after("TABLESPACE", in::name).map(PlacementClause.InTablespace::new).ifPresent(placement::add);
+    Optional<SchemaStatement.OnCommit> onCommit =
+        kind == Kind.TABLE && in.take("ON", "COMMIT")
+            ? Optional.of(
+                SchemaStatement.OnCommit.valueOf(
+                    in.expectAny("PRESERVE ROWS", "DELETE ROWS", "DROP").replace(' ', '_')))
+            : Optional.empty();
+    in.after("TABLESPACE", in::name)
+        .map(PlacementClause.InTablespace::new)
+        .ifPresent(placement::add);
     if (hasElements) {
       return new SchemaStatement.CreateTable(name, ifNotExists, elements, placement, onCommit);
     }
@@ -135,7 +149,8 @@ in.after("TABLESPACE", in::name).map(PlacementClause.InTablespace::new).ifPresen
     return in.textSince(start);
   }
 
-  private Statement view(boolean replaces, boolean isTemporary) { List<String> name = name(in, isTemporary);
+  private Statement view(boolean replaces, boolean isTemporary) {
+    List<String> name = name(in, isTemporary);
     List<String> columns = in.names();
     common.elements().ignoredParameters();
     in.expect("AS");
@@ -158,7 +173,10 @@ in.after("TABLESPACE", in::name).map(PlacementClause.InTablespace::new).ifPresen
     clauses.ignoredParameters();
     var options =
         new TableElement.IndexOptions(
-            areNullsEqual, included, in.after("TABLESPACE", in::name), ConstraintTiming.NOT_DEFERRABLE);
+            areNullsEqual,
+            included,
+            in.after("TABLESPACE", in::name),
+            ConstraintTiming.NOT_DEFERRABLE);
     return new SchemaStatement.CreateIndex(
         name,
         ifNotExists,

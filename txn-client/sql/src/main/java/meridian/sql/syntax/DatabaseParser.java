@@ -10,7 +10,7 @@ record DatabaseParser(Tokens in) {
   private static final int NAME_BYTES_MAX = 63;
 
   Statement statement(String verb) {
-    Control.OnDatabase statement =
+    Control statement =
         switch (verb) {
           case "CREATE" -> create();
           case "DROP" -> drop();
@@ -66,15 +66,18 @@ record DatabaseParser(Tokens in) {
     return new Control.DropDatabase(name, ifExists);
   }
 
-  private Control.OnDatabase alter() {
+  private Control alter() {
     String name = in.name();
+    if (SettingClause.isNext(in)) {
+      return new Control.SetDefault(
+          "ALTER DATABASE", Optional.of(name), Optional.empty(), SettingClause.parse(in));
+    }
     if (in.take("OWNER", "TO")) {
       in.label();
       return new Control.AlterDatabase(name, Optional.empty());
     }
     if (!in.take("RENAME", "TO")) {
-      throw SqlError.unsupported(
-              "ALTER DATABASE without RENAME TO", "give settings as options of the connection")
+      throw SqlError.unsupported("ALTER DATABASE without RENAME TO, SET or RESET", "leave it out")
           .at(in.offset());
     }
     return new Control.AlterDatabase(name, Optional.of(newName()));

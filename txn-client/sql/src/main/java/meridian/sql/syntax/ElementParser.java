@@ -161,7 +161,8 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
   private void immediate() {
     int at = in.offset();
     if (ConstraintTiming.parse(in).isDeferrable()) {
-      throw SqlError.unsupported("DEFERRABLE here", "use it with a key that lists its columns").at(at);
+      throw SqlError.unsupported("DEFERRABLE here", "use it with a key that lists its columns")
+          .at(at);
     }
   }
 
@@ -221,19 +222,23 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
     List<String> parentColumns = in.names();
     in.refuse("MATCH PARTIAL", UnsupportedFeatures.MANUAL);
     boolean matchesFully = in.takeAny("MATCH SIMPLE", "MATCH FULL").equals("MATCH FULL");
-List<String> cleared = List.of();
-var actions = new HashMap<String, String>();
+    List<String> cleared = List.of();
+    var actions = new HashMap<String, String>();
     while (in.is("ON") && !actions.containsKey(in.peek(1).key())) {
       in.next();
       String event = in.expectAny("DELETE", "UPDATE");
-String action = in.expectAny("NO ACTION", "RESTRICT", "CASCADE", "SET NULL", "SET DEFAULT");
-actions.put(event, action);
-if (action.startsWith("SET") && in.is("(")) {
-  if (event.equals("UPDATE")) {
-    throw new SqlError("0A000", "a column list with " + action + " is only supported for ON DELETE actions").at(in.offset());
-  }
-  cleared = columns();
-} }
+      String action = in.expectAny("NO ACTION", "RESTRICT", "CASCADE", "SET NULL", "SET DEFAULT");
+      actions.put(event, action);
+      if (action.startsWith("SET") && in.is("(")) {
+        if (event.equals("UPDATE")) {
+          throw new SqlError(
+                  "0A000",
+                  "a column list with " + action + " is only supported for ON DELETE actions")
+              .at(in.offset());
+        }
+        cleared = columns();
+      }
+    }
     boolean isNotValid = mayBeNotValid && in.take("NOT", "VALID");
     ConstraintTiming timing = ConstraintTiming.parse(in);
     return new TableElement.ForeignKey(
@@ -244,6 +249,8 @@ if (action.startsWith("SET") && in.is("(")) {
         actions.getOrDefault("DELETE", "NO ACTION"),
         actions.getOrDefault("UPDATE", "NO ACTION"),
         timing,
-        isNotValid || (mayBeNotValid && in.take("NOT", "VALID")), matchesFully, cleared);
+        isNotValid || (mayBeNotValid && in.take("NOT", "VALID")),
+        matchesFully,
+        cleared);
   }
 }

@@ -1,5 +1,6 @@
 package meridian.sql.syntax;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -14,22 +15,17 @@ record FunctionParser(Tokens in) {
   private static final String MANUAL = "see docs/sql/triggers.md";
   private static final Set<String> AFTER_PARAMETER = Set.of(",", ")", "DEFAULT", "=", "%");
 
-  /// Reads from after CREATE FUNCTION.
-  Statement function(boolean replaces) {
+  /// Reads from after CREATE FUNCTION or PROCEDURE.
+  Statement function(boolean replaces, boolean isProcedure) {
     List<String> name = in.qualifiedName();
     List<Parameter> parameters = in.enclosedList(this::parameter);
     Optional<String> result =
-        in.is("RETURNS", "NULL") ? Optional.empty() : in.after("RETURNS", this::result);
-    var options = new HashMap<String, String>();
-    while (!in.isAtEnd()) {
-      int at = in.offset();
-      Map.Entry<String, String> option = option();
-      if (options.put(option.getKey(), option.getValue()) != null) {
-        throw new SqlError("42601", "conflicting or redundant options").at(at);
-      }
-    }
-    String language = options.get("language");
-    String body = options.get("body");
+        isProcedure || in.is("RETURNS", "NULL")
+            ? Optional.empty()
+            : in.after("RETURNS", this::result);
+    FunctionOptions options = options();
+    String language = options.choices().get("language");
+    String body = options.choices().get("body");
     if (language == null || body == null) {
       throw new SqlError(
           "42P13", "no " + (language == null ? "language" : "function body") + " specified");
@@ -37,19 +33,35 @@ record FunctionParser(Tokens in) {
     if (!language.equals("sql") && !language.equals("plpgsql")) {
       throw SqlError.unsupported("the language " + language, "use plpgsql or sql");
     }
-    var volatility =
-        FunctionSource.Volatility.valueOf(options.getOrDefault("volatility", "VOLATILE"));
-    boolean isStrict = !options.getOrDefault("strictness", "CALLED").startsWith("CALLED");
-    return new SchemaStatement.CreateFunction(
-        name,
-        replaces,
+    boolean isVoid = isProcedure && parameters.stream().noneMatch(Parameter::isOutput);
+    var source =
         new FunctionSource(
             parameters,
-            result.orElseGet(() -> resultOf(parameters)),
+            result.orElseGet(() -> isVoid ? FunctionTypes.VOID : resultOf(parameters)),
             language.equals("sql"),
             body,
-            volatility,
-            isStrict));
+            FunctionSource.Volatility.VOLATILE,
+            false,
+            new FunctionSource.Traits(isProcedure, Optional.empty(), List.of()));
+    return new SchemaStatement.CreateFunction(name, replaces, source, options);
+  }
+
+  /// Reads the rest of the statement.
+  FunctionOptions options() {
+    var choices = new HashMap<String, String>();
+    var settings = new ArrayList<SettingClause>();
+    while (!in.isAtEnd() && !in.take("RESTRICT")) {
+      int at = in.offset();
+      if (SettingClause.isNext(in)) {
+        settings.add(SettingClause.parse(in));
+        continue;
+      }
+      Map.Entry<String, String> option = option();
+      if (choices.put(option.getKey(), option.getValue()) != null) {
+        throw new SqlError("42601", "conflicting or redundant options").at(at);
+      }
+    }
+    return new FunctionOptions(choices, settings);
   }
 
   private static String resultOf(List<Parameter> parameters) {
@@ -71,8 +83,7 @@ record FunctionParser(Tokens in) {
     in.refuse("BEGIN ATOMIC", "write the body as a string");
     in.refuse("RETURN", "write the body as a string");
     in.take("EXTERNAL");
-    in.refuse("SECURITY DEFINER", "a function runs with its caller's rights");
-    in.refuse("SET", "change the setting in the session");
+
     List.of("WINDOW", "TRANSFORM", "SUPPORT", "ROWS").forEach(word -> in.refuse(word, MANUAL));
     String words =
         in.expectAny(
@@ -87,6 +98,7 @@ record FunctionParser(Tokens in) {
             "PARALLEL",
             "COST",
             "SECURITY INVOKER",
+            "SECURITY DEFINER",
             "LEAKPROOF",
             "NOT LEAKPROOF");
     return switch (words) {
@@ -95,7 +107,8 @@ record FunctionParser(Tokens in) {
       case "IMMUTABLE", "STABLE", "VOLATILE" -> Map.entry("volatility", words);
       case "STRICT", "RETURNS NULL ON NULL INPUT", "CALLED ON NULL INPUT" ->
           Map.entry("strictness", words);
-      // The others only guide PostgreSQL's planner, or are the default.
+      case "SECURITY INVOKER", "SECURITY DEFINER" -> Map.entry("security", words);
+      // The others only guide PostgreSQL's planner.
       case "PARALLEL", "COST" -> Map.entry(words, in.next().value());
       default -> Map.entry(words, "");
     };

@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A function as CREATE FUNCTION defines it. Its types are [FunctionTypes].
+/// A function or a procedure as CREATE defines it. Its types are [FunctionTypes].
 ///
 /// @param parameters the inputs and the outputs, in the order of their declaration
 /// @param result a type, which is `record` for several outputs, or for a set, `SETOF type` or
@@ -19,9 +19,42 @@ public record FunctionSource(
     boolean isSql,
     String body,
     Volatility volatility,
-    boolean isStrict) {
+    boolean isStrict,
+    Traits traits) {
   private static final String SETOF = "SETOF ";
   private static final String TABLE = "TABLE(";
+
+  /// What only some routines have.
+  ///
+  /// @param definer the user who has declared it SECURITY DEFINER
+  /// @param settings those that apply while it runs
+  public record Traits(
+      boolean isProcedure, Optional<String> definer, List<SettingClause> settings) {
+    public static final Traits NONE = new Traits(false, Optional.empty(), List.of());
+  }
+
+  public FunctionSource(
+      List<Parameter> parameters,
+      String result,
+      boolean isSql,
+      String body,
+      Volatility volatility,
+      boolean isStrict) {
+    this(parameters, result, isSql, body, volatility, isStrict, Traits.NONE);
+  }
+
+  public FunctionSource with(Traits other) {
+    return new FunctionSource(parameters, result, isSql, body, volatility, isStrict, other);
+  }
+
+  public boolean isProcedure() {
+    return traits.isProcedure;
+  }
+
+  /// The keyword for its kind.
+  public String kind() {
+    return isProcedure() ? "PROCEDURE" : "FUNCTION";
+  }
 
   /// A parameter, whose name is empty if it has only a number.
   ///
@@ -79,7 +112,8 @@ public record FunctionSource(
         isSql,
         body,
         volatility,
-        isStrict);
+        isStrict,
+        traits);
   }
 
   /// Returns a copy with the names of its parameters changed.
@@ -90,7 +124,7 @@ public record FunctionSource(
 
   public FunctionSource mapParameters(UnaryOperator<Parameter> change) {
     List<Parameter> changed = parameters.stream().map(change).toList();
-    return new FunctionSource(changed, result, isSql, body, volatility, isStrict);
+    return new FunctionSource(changed, result, isSql, body, volatility, isStrict, traits);
   }
 
   private static List<Parameter> mapTypes(List<Parameter> all, UnaryOperator<String> change) {
@@ -179,7 +213,7 @@ public record FunctionSource(
     return parameters.stream()
         .map(
             one ->
-                (one.mode == Mode.IN ? "" : one.mode + " ")
+                (one.mode == Mode.IN && !isProcedure() ? "" : one.mode + " ")
                     + (one.name.isEmpty() ? "" : Identifiers.quotedIfNeeded(one.name) + " ")
                     + one.type
                     + one.initial.map(value -> " DEFAULT " + value).orElse(""))
@@ -188,18 +222,23 @@ public record FunctionSource(
 
   /// Returns the statement that creates the function, in the layout of `pg_get_functiondef`.
   public String sql(String name) {
-    String tag = "$function";
+    String tag = isProcedure() ? "$procedure" : "$function";
     while ((body + "$").contains(tag + "$")) {
       tag += "x";
     }
-    String words = (isVolatile() ? "" : " " + volatility) + (isStrict ? " STRICT" : "");
-    return "CREATE OR REPLACE FUNCTION %s(%s)\n RETURNS %s\n LANGUAGE %s\n%sAS %s$%s%6$s$"
+    String words =
+        (isVolatile() ? "" : " " + volatility)
+            + (isStrict ? " STRICT" : "")
+            + (traits.definer.isPresent() ? " SECURITY DEFINER" : "");
+    String settings =
+        traits.settings.stream().map(one -> " " + one.sql() + "\n").collect(Collectors.joining());
+    return "CREATE OR REPLACE %s(%s)\n%s LANGUAGE %s\n%sAS %s$%s%6$s$"
         .formatted(
-            name,
+            kind() + " " + name,
             arguments(),
-            result,
+            isProcedure() ? "" : " RETURNS " + result + "\n",
             isSql ? "sql" : "plpgsql",
-            words.isEmpty() ? "" : words + "\n",
+            (words.isEmpty() ? "" : words + "\n") + settings,
             tag,
             body);
   }

@@ -136,7 +136,8 @@ final class QueryParser {
     }
     List<Query.Item> items = hasNoItems ? List.of() : items();
     if (in.is("INTO")) {
-      throw SqlError.unsupported("SELECT INTO in this place", "use CREATE TABLE ... AS").at(in.offset());
+      throw SqlError.unsupported("SELECT INTO in this place", "use CREATE TABLE ... AS")
+          .at(in.offset());
     }
     List<From> from = tablesAfter("FROM");
     Optional<Expr> where = in.after("WHERE", expressions::expression);

@@ -82,7 +82,7 @@ record SchemaParser(Tokens in, QueryParser queries) {
   Target target(Kind kind) {
     return switch (kind) {
       case SCHEMA, EXTENSION -> new Target(kind, List.of(in.name()));
-      case FUNCTION ->
+      case FUNCTION, PROCEDURE, ROUTINE ->
           new Target(kind, in.qualifiedName(), new FunctionParser(in).signature(), List.of());
       case TRIGGER, CONSTRAINT -> {
         List<String> name = List.of(in.name());

@@ -18,6 +18,9 @@ public sealed interface SchemaStatement extends Statement {
     TYPE,
     DOMAIN,
     FUNCTION,
+    PROCEDURE,
+    /// A function or a procedure.
+    ROUTINE,
     TRIGGER,
     EXTENSION,
     COLUMN,
@@ -46,13 +49,19 @@ public sealed interface SchemaStatement extends Statement {
   }
 
   /// What the end of each transaction does to a temporary table.
-  enum OnCommit { PRESERVE_ROWS, DELETE_ROWS, DROP }
+  enum OnCommit {
+    PRESERVE_ROWS,
+    DELETE_ROWS,
+    DROP
+  }
 
   /// CREATE TABLE with columns. The name of a temporary relation has the schema `pg_temp`.
   record CreateTable(
       List<String> name,
       boolean ifNotExists,
-      List<TableElement> elements, List<PlacementClause> placement, Optional<OnCommit> onCommit)
+      List<TableElement> elements,
+      List<PlacementClause> placement,
+      Optional<OnCommit> onCommit)
       implements SchemaStatement {}
 
   /// CREATE TABLE AS, SELECT INTO, or CREATE MATERIALIZED VIEW.
@@ -61,7 +70,9 @@ public sealed interface SchemaStatement extends Statement {
       List<String> name,
       boolean ifNotExists,
       List<String> columns,
-      List<PlacementClause> placement, Optional<OnCommit> onCommit, String query,
+      List<PlacementClause> placement,
+      Optional<OnCommit> onCommit,
+      String query,
       boolean hasData)
       implements SchemaStatement {}
 
@@ -123,8 +134,16 @@ public sealed interface SchemaStatement extends Statement {
   /// CREATE DOMAIN, whose clauses are those of a column.
   record CreateDomain(List<String> name, TableElement.Column value) implements SchemaStatement {}
 
-  /// CREATE FUNCTION. The types in its source are as written.
-  record CreateFunction(List<String> name, boolean replaces, FunctionSource source)
+  /// ALTER FUNCTION, PROCEDURE or ROUTINE with options.
+  record AlterFunction(Target target, FunctionOptions options) implements SchemaStatement {}
+
+  /// ALTER DOMAIN with an action that a column or a table has too. The column is named `value`.
+  record AlterDomain(List<String> name, TableAction action) implements SchemaStatement {}
+
+  /// CREATE FUNCTION or PROCEDURE. The types in its source are as written, and it lacks the
+  /// options.
+  record CreateFunction(
+      List<String> name, boolean replaces, FunctionSource source, FunctionOptions options)
       implements SchemaStatement {}
 
   /// CREATE TRIGGER.

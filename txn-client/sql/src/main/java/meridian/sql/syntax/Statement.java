@@ -9,6 +9,7 @@ public sealed interface Statement
     permits Statement.Read,
         Statement.Explain,
         Statement.Change,
+        Statement.Call,
         Statement.OfSession,
         Statement.Expiry,
         SchemaStatement,
@@ -29,6 +30,9 @@ public sealed interface Statement
   record Change(
       List<Query.Named> with, From.Table target, Action action, List<Query.Item> returning)
       implements Statement {}
+
+  /// CALL of a procedure.
+  record Call(Expr.Call call) implements Statement {}
 
   /// A statement such as SET or NOTIFY, which only a session can parse and run.
   record OfSession() implements Statement {}
@@ -59,7 +63,7 @@ public sealed interface Statement
 
   /// An item of SET.
   ///
-  /// @param columns each is a name, or the subscripts of a name
+  /// @param columns each is a name, with any fields and subscripts
   /// @param isList whether they are in parentheses, so that the value is a row
   record Assignment(List<Expr> columns, boolean isList, Expr value) {}
 

@@ -12,11 +12,12 @@ public final class StatementParser {
   private static final Set<String> CHANGES = Token.words("INSERT UPDATE DELETE MERGE");
   private static final Set<String> QUERIES = Token.words("SELECT WITH VALUES TABLE (");
 
-  private static final Set<String> AFTER_ITEMS = Token.words("INTO FROM WHERE UNION EXCEPT INTERSECT INSERT MERGE UPDATE DELETE");
-private static final Set<String> SESSION_VERBS =
+  private static final Set<String> AFTER_ITEMS =
+      Token.words("INTO FROM WHERE UNION EXCEPT INTERSECT INSERT MERGE UPDATE DELETE");
+  private static final Set<String> SESSION_VERBS =
       Token.words(
           """
-          SET RESET SHOW LISTEN UNLISTEN NOTIFY LOCK DO CALL PREPARE EXECUTE DEALLOCATE DECLARE FETCH
+          SET RESET SHOW LISTEN UNLISTEN NOTIFY LOCK DO PREPARE EXECUTE DEALLOCATE DECLARE FETCH
           MOVE CLOSE COPY DISCARD VACUUM CHECKPOINT CLUSTER LOAD IMPORT REASSIGN SECURITY BEGIN START
           COMMIT END ROLLBACK ABORT SAVEPOINT RELEASE
           """);
@@ -121,14 +122,25 @@ private static final Set<String> SESSION_VERBS =
       }
       return new Statement.Explain(options, data());
     }
+    if (in.take("CALL")) {
+      int at = in.offset();
+      if (expressions.operand() instanceof Expr.Call call
+          && call.clauses().equals(Expr.Clauses.NONE)) {
+        return new Statement.Call(call);
+      }
+      throw new SqlError(
+              "42601", "syntax error: CALL needs a procedure, and SELECT evaluates an expression")
+          .at(at);
+    }
     if (SchemaParser.isNext(in)) {
       return new SchemaParser(in, queries).statement();
     }
-    Optional<Statement> selectInto = in.is("SELECT") || in.is("WITH") ? selectInto() : Optional.empty();
-if (selectInto.isPresent()) {
-  return selectInto.get();
-}
-return in.peek().isAny(QUERIES) || in.peek().isAny(CHANGES)
+    Optional<Statement> selectInto =
+        in.is("SELECT") || in.is("WITH") ? selectInto() : Optional.empty();
+    if (selectInto.isPresent()) {
+      return selectInto.get();
+    }
+    return in.peek().isAny(QUERIES) || in.peek().isAny(CHANGES)
         ? data()
         : new ControlParser(in).statement().orElseGet(this::ofSession);
   }
@@ -139,24 +151,37 @@ return in.peek().isAny(QUERIES) || in.peek().isAny(CHANGES)
     for (boolean isLabel = false; !in.isAtEnd() && (isLabel || !in.peek().isAny(AFTER_ITEMS)); ) {
       isLabel = in.is("AS") || in.is(".") || in.is("DISTINCT", "FROM");
       if (in.is("(") && in.afterGroup(0).category() == Category.END) {
-  break; // The parenthesis may not be closed, which the parser of the query reports.
-}
-in.skip(); }
+        break; // The parenthesis may not be closed, which the parser of the query reports.
+      }
+      in.skip();
+    }
     if (!in.is("INTO")) {
       in.seek(start);
       return Optional.empty();
     }
     String head = in.textSince(start);
     in.next();
-    boolean isTemporary = in.peek(1).category() != Category.END && !in.peek(1).isAny(AFTER_ITEMS) && CreateParser.isTemporary(in);
+    boolean isTemporary =
+        in.peek(1).category() != Category.END
+            && !in.peek(1).isAny(AFTER_ITEMS)
+            && CreateParser.isTemporary(in);
     in.takeAny("UNLOGGED TABLE", "UNLOGGED", "TABLE");
     List<String> name = CreateParser.name(in, isTemporary);
     String query = head + " " + in.rest();
     var _ = locatedQuery(query);
-    return Optional.of(new SchemaStatement.CreateFromQuery(SchemaStatement.Kind.TABLE, name, false, List.of(), List.of(), Optional.empty(), query, true));
+    return Optional.of(
+        new SchemaStatement.CreateFromQuery(
+            SchemaStatement.Kind.TABLE,
+            name,
+            false,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            query,
+            true));
   }
 
-private Statement ofSession() {
+  private Statement ofSession() {
     if (!in.peek().isAny(SESSION_VERBS)) {
       throw in.expected("a statement");
     }
@@ -182,11 +207,13 @@ private Statement ofSession() {
   }
 
   private Expr column() {
-    var name = new Expr.Name(in.offset(), in.qualifiedName());
-    Expr column =
-        in.is("[") ? new OperandParser(in, expressions, queries).subscripts(name.at(), name) : name;
-    if (in.is(".")) {
-      throw SqlError.unsupported("assignment to a field", "assign the whole value").at(in.offset());
+    Expr column = new Expr.Name(in.offset(), List.of(in.name()));
+    for (int steps = 0; in.is("[") || in.is("."); steps++) {
+      in.checkChain(steps);
+      column =
+          in.take(".")
+              ? new Expr.Member(column.at(), column, in.label())
+              : new OperandParser(in, expressions, queries).subscripts(column.at(), column);
     }
     return column;
   }

@@ -74,7 +74,10 @@ public sealed interface TableElement {
       String onDelete,
       String onUpdate,
       ConstraintTiming timing,
-      boolean isNotValid, boolean matchesFully, List<String> cleared) implements Constraint {}
+      boolean isNotValid,
+      boolean matchesFully,
+      List<String> cleared)
+      implements Constraint {}
 
   /// The clauses that keys share with CREATE INDEX.
   record IndexOptions(

@@ -43,13 +43,24 @@ class ChangeJudgeTest {
 
   private static void emptyOracle() {
     var _ = oracle.run("ROLLBACK");
-    oracle.define("DISCARD TEMP; SET search_path = DEFAULT; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+    oracle.define(
+        "DISCARD TEMP; SET search_path = DEFAULT; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
   }
 
   /// After a refusal the two databases may differ, so a script must not contain one that succeeds
   /// in PostgreSQL and changes something.
   @ParameterizedTest
-  @ValueSource(strings = {"changes", "constraints", "keys", "session", "subscripts", "temporary", "utilities"})
+  @ValueSource(
+      strings = {
+        "changes",
+        "constraints",
+        "keys",
+        "session",
+        "subscripts",
+        "temporary",
+        "types",
+        "utilities"
+      })
   void answersAScriptLikePostgres(String name) throws IOException {
     emptyOracle();
     var differences = new ArrayList<String>();

@@ -40,6 +40,8 @@ class DumpJudgeTest {
               + " join pg_namespace n on n.oid = connamespace where "
               + OF_USER,
           "select seqrelid::regclass, seqtypid, seqstart, seqincrement, seqmin, seqmax, seqcycle from pg_sequence",
+          "select pg_get_functiondef(p.oid) from pg_proc p join pg_namespace n on n.oid = pronamespace where prokind = 'p' and "
+              + OF_USER,
           "select tgname, tgtype, tgenabled from pg_trigger where not tgisinternal");
 
   private static final List<String> WRITTEN =
@@ -60,6 +62,13 @@ class DumpJudgeTest {
           "alter table app.\"T t\" add constraint late check (s > 1) not valid",
           "create table twice(a int primary key)",
           "alter table twice add unique (a)",
+          "create type app.duo as (m app.mood, n numeric(4, 1))",
+          "create domain app.positive as app.duo check ((value).n > 0)",
+          "create table nested(id int primary key deferrable, d app.positive, ds app.duo[], a int, b int, unique (a, b), unique (d) initially deferred,"
+              + " foreign key (b, a) references nested (a, b) match full on delete set null (a, b))",
+          "insert into nested values (1, ('ok', 1.25), '{\"(sad,)\"}')",
+          "create procedure noted(n int, out m int) security definer set search_path = app, \"B b\" language sql as 'select n'",
+          "comment on procedure noted is 'a procedure'",
           "create table nothing()",
           "insert into nothing default values",
           "create function rows_of(low int) returns table(s int, m app.mood[]) stable language sql"

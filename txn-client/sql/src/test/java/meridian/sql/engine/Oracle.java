@@ -99,7 +99,7 @@ final class Oracle implements AutoCloseable {
     try (var statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);
       if (!executeWithNotices(statement, sql)) {
-        return Outcome.ofCount(statement.getUpdateCount());
+        return Outcome.ofCount(Math.max(0, statement.getUpdateCount())); // That of CALL is -1.
       }
       Answer answer = read(statement.getResultSet());
       return Outcome.of(

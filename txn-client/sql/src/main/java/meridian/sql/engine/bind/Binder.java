@@ -31,6 +31,7 @@ import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.TypeName;
 import meridian.sql.syntax.Withdrawn;
+import org.jspecify.annotations.Nullable;
 
 /// Binds one statement, and holds what all parts of that work share.
 public final class Binder {
@@ -51,6 +52,10 @@ public final class Binder {
   final Observer observer;
   final ColumnNames names = new ColumnNames(new HashMap<>());
 
+  /// The only call that may be that of a procedure.
+  Expr.@Nullable Call called;
+
+  private Optional<List<Optional<Expr>>> outputArguments = Optional.empty();
   private int columns;
   private int depth;
   private int nodes;
@@ -110,7 +115,17 @@ public final class Binder {
   /// A bound statement.
   ///
   /// @param readsCatalog whether it names objects whose changes leave no stamp on its tables
-  public record BoundCommand(Command command, List<Type<?>> parameterTypes, boolean readsCatalog) {}
+  /// @param outputArguments present for CALL, with the argument for each output unless it is
+  ///   omitted
+  public record BoundCommand(
+      Command command,
+      List<Type<?>> parameterTypes,
+      boolean readsCatalog,
+      Optional<List<Optional<Expr>>> outputArguments) {
+    public BoundCommand(Command command, List<Type<?>> parameterTypes, boolean readsCatalog) {
+      this(command, parameterTypes, readsCatalog, Optional.empty());
+    }
+  }
 
   /// Binds a query or a change.
   public BoundCommand command(Statement statement) {
@@ -121,6 +136,11 @@ public final class Binder {
           case Statement.Read(Query query) -> {
             Result result = new QueryBinder(this).bind(query, scope).resolved(this);
             yield new Command.Query(result.project(this), result.fields());
+          }
+          case Statement.Call(Expr.Call written) -> {
+            ProcedureCall call = ProcedureCall.bind(this, written, scope);
+            outputArguments = Optional.of(call.outputArguments());
+            yield call.query();
           }
           case Statement.Change change ->
               new Command.Write(ChangeBinder.bind(this, change, scope), Optional.empty());
@@ -146,7 +166,7 @@ public final class Binder {
     if (!lateErrors.isEmpty()) {
       throw lateErrors.getFirst();
     }
-    return new BoundCommand(new Command(main, changes), types, readsCatalog);
+    return new BoundCommand(new Command(main, changes), types, readsCatalog, outputArguments);
   }
 
   /// Notes an error that PostgreSQL finds only after it has resolved all names and types.

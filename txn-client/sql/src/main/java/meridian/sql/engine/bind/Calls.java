@@ -228,6 +228,11 @@ record Calls(ScalarBinder scalars) {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "%s is not an aggregate or window function", written.name());
     }
+    if (body instanceof Body.Procedure && !written.equals(scalars.binder().called)) {
+      throw SqlState.WRONG_OBJECT_TYPE
+          .error("%s is a procedure", written.name())
+          .with(SqlError.Part.HINT, "To call a procedure, use CALL.");
+    }
     Clause clause = scalars.scope().clause();
     if (body instanceof Body.SetReturning && !clause.allowsSets()) {
       throw SqlError.unsupported("a set-returning function in " + clause, "move it to FROM");

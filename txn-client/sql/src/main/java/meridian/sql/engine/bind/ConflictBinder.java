@@ -28,10 +28,15 @@ record ConflictBinder(Target target, Scope scope) {
   Change.Conflict bind(Statement.Conflict written) {
     List<Integer> indexes =
         written.constraint().map(this::ofConstraint).orElseGet(() -> inferred(written.target()));
-    if (target.table().description().definition().deferrableKeys().stream().anyMatch(key -> indexes.contains(key.index()))) {
-  target.binder().failLater(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error("ON CONFLICT does not support deferrable unique constraints as arbiters"));
-}
-return new Change.Conflict(
+    if (target.table().description().definition().deferrableKeys().stream()
+        .anyMatch(key -> indexes.contains(key.index()))) {
+      target
+          .binder()
+          .failLater(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+                  "ON CONFLICT does not support deferrable unique constraints as arbiters"));
+    }
+    return new Change.Conflict(
         indexes, written.assignments().isEmpty() ? Optional.empty() : Optional.of(update(written)));
   }
 
@@ -80,7 +85,10 @@ return new Change.Conflict(
     TableDescription table = target.table().description();
     List<IndexDefinition> unique =
         table.definition().indexes().stream()
-            .filter(index -> index.isFilled() && table.definition().shownKind(index) != IndexDefinition.Kind.PLAIN)
+            .filter(
+                index ->
+                    index.isFilled()
+                        && table.definition().shownKind(index) != IndexDefinition.Kind.PLAIN)
             .toList();
     if (written.keys().isEmpty()) {
       return unique.stream().map(IndexDefinition::number).toList();

@@ -239,7 +239,10 @@ record Selections(ScalarBinder scalars) {
   }
 
   Scalar subscripts(Expr.Subscripts subscripts) {
-    Scalar operand = Coercions.toBase(scalars.bind(subscripts.operand()));
+    return subscripts(Coercions.toBase(scalars.bind(subscripts.operand())), subscripts);
+  }
+
+  private Scalar subscripts(Scalar operand, Expr.Subscripts subscripts) {
     if (operand.type().equals(JSONB)) {
       return path(operand, subscripts);
     }
@@ -266,8 +269,63 @@ record Selections(ScalarBinder scalars) {
         : new Call(Forms.ELEMENT, arguments, array.element(), operand.modifier());
   }
 
-  /// Returns `old`, which must not have a domain's type, with a new value at some subscripts.
-  Scalar assigned(Scalar old, Expr.Subscripts subscripts, Scalar value) {
+  /// Returns a column's value with a new value in one part.
+  ///
+  /// @param part the column's name with fields and subscripts
+  Scalar assigned(Scalar column, Expr part, Scalar value) {
+    return switch (part) {
+      case Expr.Subscripts at ->
+          assigned(column, at.operand(), withSubscripts(partOf(column, at.operand()), at, value));
+      case Expr.Member at ->
+          assigned(column, at.operand(), withField(partOf(column, at.operand()), at.name(), value));
+      default -> value;
+    };
+  }
+
+  private Scalar partOf(Scalar column, Expr part) {
+    return Coercions.toBase(
+        switch (part) {
+          case Expr.Subscripts at -> subscripts(partOf(column, at.operand()), at);
+          case Expr.Member at -> {
+            Scalar row = partOf(column, at.operand());
+            yield fields(row).orElse(List.of()).get(indexOfField(row, at.name())).value();
+          }
+          default -> column;
+        });
+  }
+
+  private static int indexOfField(Scalar row, String name) {
+    int index =
+        fields(row)
+            .orElseThrow(
+                () ->
+                    SqlState.DATATYPE_MISMATCH.error(
+                        "cannot assign to field \"%s\", because %s is not a composite type",
+                        name, row.type()))
+            .stream()
+            .map(Output::name)
+            .toList()
+            .indexOf(name);
+    if (index < 0) {
+      throw SqlState.UNDEFINED_COLUMN.error(
+          "cannot assign to field \"%s\", because there is no such column in data type %s",
+          name, row.type());
+    }
+    return index;
+  }
+
+  private Scalar withField(Scalar row, String name, Scalar value) {
+    int index = indexOfField(row, name);
+    Scalar field = fields(row).orElseThrow().get(index).value();
+    Scalar converted =
+        scalars
+            .coercions()
+            .assign(value, field.type(), field.modifier(), "subfield \"" + name + '"');
+    return new Call(
+        Forms.SET_FIELD, List.of(row, converted, Scalars.integer(index)), row.type(), NO_MODIFIER);
+  }
+
+  private Scalar withSubscripts(Scalar old, Expr.Subscripts subscripts, Scalar value) {
     Overload form;
     Type<?> part;
     List<Scalar> place;

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.catalog.View;
@@ -30,6 +31,9 @@ import meridian.sql.syntax.Statement;
 /// @param view present if the statement names that instead, and so sees only its rows and columns
 record Target(
     Binder binder, ChangeableTable table, List<String> name, Optional<ChangeableView> view) {
+  private static final int COPIES_MAX = 4_096;
+  private static final int STEPS_MAX = 32;
+
   static Target of(Binder binder, From.Table written) {
     String name = String.join(".", written.name());
     binder.observer.relation(written);
@@ -126,14 +130,27 @@ record Target(
           .error("column \"%s\" of relation \"%s\" does not exist", first, rowType().name())
           .at(column.at());
     }
-    if (column.parts().size() > 1) {
-      throw SqlError.unsupported("assignment to a field", "assign the whole value").at(column.at());
-    }
+
     return view.isEmpty() ? position : view.get().position(position);
   }
 
   private int position(Expr column) {
-    return named((Expr.Name) (column instanceof Expr.Subscripts part ? part.operand() : column));
+    return named((Expr.Name) steps(column).getLast());
+  }
+
+  /// Returns a part of a column, the parts that contain it, and the column.
+  private static List<Expr> steps(Expr column) {
+    return Stream.iterate(
+            Optional.of(column),
+            Optional::isPresent,
+            part ->
+                switch (part.orElseThrow()) {
+                  case Expr.Subscripts at -> Optional.of(at.operand());
+                  case Expr.Member at -> Optional.of(at.operand());
+                  default -> Optional.<Expr>empty();
+                })
+        .map(Optional::orElseThrow)
+        .toList();
   }
 
   /// Returns the positions of a list of columns, or of all if it is empty. A column is repeated for
@@ -156,7 +173,7 @@ record Target(
   }
 
   private static boolean areParts(Expr one, Expr other) {
-    return one instanceof Expr.Subscripts && other instanceof Expr.Subscripts;
+    return !(one instanceof Expr.Name) && !(other instanceof Expr.Name);
   }
 
   /// Like [#positions], for COPY, which leaves out the generated columns.
@@ -251,9 +268,16 @@ record Target(
     var assigned = new TreeMap<Integer, Scalar>();
     var edited = new TreeMap<Integer, Scalar>();
     int parts = 0;
+    long copies = 1;
     for (int i = 0; i < values.size(); i++) {
       int position = position(columns.get(i));
-      if (columns.get(i) instanceof Expr.Subscripts part) {
+      Expr part = columns.get(i);
+      if (!(part instanceof Expr.Name)) {
+        // Each step into a part repeats the expression for the column so far.
+        copies *= steps(part).size() - 1;
+        if (copies > COPIES_MAX || steps(part).size() > STEPS_MAX) {
+          throw SqlError.tooComplex("too large, with so many assignments to nested parts");
+        }
         Scalar value =
             values
                 .get(i)

@@ -1,6 +1,5 @@
 package meridian.sql.engine.change;
 
-import meridian.sql.engine.table.KeyDoubt;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +16,7 @@ import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.ForeignKey;
+import meridian.sql.engine.table.KeyDoubt;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.RowWriter;
 import meridian.sql.engine.table.Storage;
@@ -48,7 +48,7 @@ final class AfterEvents {
   /// The check of a deferrable key, or of MATCH FULL.
   record OfKey(KeyDoubt doubt) implements Item {}
 
-private record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item {}
+  private record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item {}
 
   /// CASCADE, SET NULL or SET DEFAULT.
   ///
@@ -140,17 +140,19 @@ private record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item 
 
   private void readAhead(List<Item> batch) {
     var checks = new ArrayList<ForeignKey.Doubt>();
-var keys = new ArrayList<KeyDoubt>();
+    var keys = new ArrayList<KeyDoubt>();
     var parents = new LinkedHashMap<ForeignKey, List<List<Object>>>();
     for (Item item : batch) {
       if (item instanceof Check(var doubt, _)) {
         checks.add(doubt);
-      } else if (item instanceof OfKey(var doubt)) { keys.add(doubt); } else if (item instanceof Cascade(var doubt, _, _)) {
+      } else if (item instanceof OfKey(var doubt)) {
+        keys.add(doubt);
+      } else if (item instanceof Cascade(var doubt, _, _)) {
         parents.computeIfAbsent(doubt.key(), _ -> new ArrayList<>()).add(doubt.values());
       }
     }
     var _ = KeyDoubt.violated(keys, context);
-ForeignKey.readAhead(checks, context.storage(), context);
+    ForeignKey.readAhead(checks, context.storage(), context);
     parents.forEach(
         (key, values) -> key.childrenOf(values, context.storage().forAction(), context));
   }
@@ -167,7 +169,7 @@ ForeignKey.readAhead(checks, context.storage(), context);
       case Check(var doubt, boolean restricts) ->
           doubt.key().check(doubt, restricts, context.storage(), context);
       case OfKey(var doubt) -> context.storage().deferred().settle(doubt, context);
-case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
+      case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
     }
   }
 
@@ -177,7 +179,8 @@ case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
     var changes = new TableChanges(key.child(), storage, context, this);
     boolean deletes = cascade.action() == Action.CASCADE && cascade.parent().isEmpty();
     Event event = deletes ? Event.DELETE : Event.UPDATE;
-    List<Integer> positions = assigned(cascade); changes.begin(event, positions);
+    List<Integer> positions = assigned(cascade);
+    changes.begin(event, positions);
     List<StoredRow> children = key.childrenOf(List.of(cascade.doubt().values()), storage, context);
     if (deletes) {
       children.forEach(changes::delete);
@@ -211,7 +214,7 @@ case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
     return cascade.parent().isEmpty() ? key.clearedPositions() : key.childPositions();
   }
 
-/// Returns the values of a child that no longer references the old key of its parent.
+  /// Returns the values of a child that no longer references the old key of its parent.
   private @Nullable Object[] detached(StoredRow child, Cascade cascade, TableChanges changes) {
     ForeignKey key = cascade.doubt().key();
     List<@Nullable Object> values =
@@ -219,7 +222,8 @@ case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
             ? key.childValues(cascade.parent().orElseThrow(), context)
             : List.of();
     @Nullable Object[] row = child.values().clone();
-    List<Integer> positions = assigned(cascade); for (int i = 0; i < positions.size(); i++) {
+    List<Integer> positions = assigned(cascade);
+    for (int i = 0; i < positions.size(); i++) {
       int position = positions.get(i);
       row[position] =
           switch (cascade.action()) {

@@ -104,9 +104,11 @@ final class ChangeOperator {
     Run(Operator input, Frame frame, AfterEvents after, Consumer<@Nullable Object[]> returned) {
       var context = (StorageContext) frame.context();
       if (context.storage().isReadOnly() && table.isTemporary()) {
-  throw SqlError.unsupported("changing a temporary table in a read-only transaction", "make the transaction READ WRITE");
-}
-if (context.storage().isReadOnly()) {
+        throw SqlError.unsupported(
+            "changing a temporary table in a read-only transaction",
+            "make the transaction READ WRITE");
+      }
+      if (context.storage().isReadOnly()) {
         throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
             "cannot execute %s in a read-only transaction", change.command());
       }

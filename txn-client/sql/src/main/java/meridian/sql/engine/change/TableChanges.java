@@ -1,13 +1,13 @@
 package meridian.sql.engine.change;
 
-import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.engine.table.KeyDoubt;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.ForeignKey;
+import meridian.sql.engine.table.KeyDoubt;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.RowWriter;
 import meridian.sql.engine.table.Storage;
@@ -32,7 +32,7 @@ final class TableChanges {
   private final List<Trigger> triggers;
   private final List<ForeignKey> toParents;
   private final List<ConstraintDefinition> doubtedKeys;
-private final int visibleColumns;
+  private final int visibleColumns;
   private @Nullable List<ForeignKey> fromChildren;
 
   TableChanges(KeyValueTable table, Storage storage, StorageContext context, AfterEvents after) {
@@ -42,7 +42,7 @@ private final int visibleColumns;
     this.triggers = table.rules().triggers();
     this.toParents = ForeignKey.of(table, context.catalog());
     this.doubtedKeys = KeyDoubt.constraintsOf(table.description().definition());
-this.visibleColumns = table.columns().size();
+    this.visibleColumns = table.columns().size();
     if (!triggers.isEmpty()) {
       storage.useCatalog(context.catalog().stored().database());
     }
@@ -190,10 +190,12 @@ this.visibleColumns = table.columns().size();
       }
     }
     if (row.isPresent()) {
-for (ConstraintDefinition key : doubtedKeys) {
-  KeyDoubt.of(writer.table(), key, old, row.get()).map(AfterEvents.OfKey::new).ifPresent(after::add);
-}
-for (ForeignKey key : toParents) {
+      for (ConstraintDefinition key : doubtedKeys) {
+        KeyDoubt.of(writer.table(), key, old, row.get())
+            .map(AfterEvents.OfKey::new)
+            .ifPresent(after::add);
+      }
+      for (ForeignKey key : toParents) {
         key.afterChildChange(old, row.get().values()).ifPresent(after::addCheck);
       }
     }

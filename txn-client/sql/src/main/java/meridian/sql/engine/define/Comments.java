@@ -51,7 +51,11 @@ record Comments(Draft draft) {
     if (!text.isEmpty() || owner == Part.PUBLIC.owner()) {
       draft.put(
           new Comment(
-              old.map(Comment::number).orElse(draft.nextNumberBeside(owner)), owner, part, name, text));
+              old.map(Comment::number).orElse(draft.nextNumberBeside(owner)),
+              owner,
+              part,
+              name,
+              text));
     } else {
       old.ifPresent(comment -> draft.set(draft.stored().without(List.of(comment.number()))));
     }

@@ -104,7 +104,8 @@ record Completion(Draft draft) {
     var change = new InPlace(draft.stored(), Map.copyOf(draft.columnWork));
     Catalog stored = draft.before.stored();
     boolean isPossible =
-        draft.copies.entrySet().stream()
+        draft.work.stream().noneMatch(RowWork.CheckDomain.class::isInstance)
+            && draft.copies.entrySet().stream()
                 .allMatch(
                     copy ->
                         !copy.getValue().isEmpty()
@@ -119,19 +120,25 @@ record Completion(Draft draft) {
                     table ->
                         (stored.table(table.number()).equals(Optional.of(table))
                                 && !change.hasWork(table))
-                            || (change.isReachable(stored, table) && unprovenKeys(table).isEmpty()));
+                            || (change.isReachable(stored, table)
+                                && unprovenKeys(table).isEmpty()));
     return Optional.of(change).filter(_ -> isPossible);
   }
 
   /// Returns the deferrable keys that the stored rows may violate. Their indexes accept duplicates.
   private List<Unique> unprovenKeys(TableDefinition table) {
     return draft.before.stored().table(table.number()).stream()
-        .flatMap(old -> table.deferrableKeys().stream()
-            .filter(key -> old.index(key.index()).isEmpty() || isComputed(table.number(), key.places())))
+        .flatMap(
+            old ->
+                table.deferrableKeys().stream()
+                    .filter(
+                        key ->
+                            old.index(key.index()).isEmpty()
+                                || isComputed(table.number(), key.places())))
         .toList();
   }
 
-private void addWork() {
+  private void addWork() {
     var parents = new ArrayList<Part.Constraint>();
     for (TableDefinition table : draft.stored().all(TableDefinition.class)) {
       Optional<TableDefinition> old = draft.before.stored().table(table.number());
@@ -159,9 +166,10 @@ private void addWork() {
       TableDefinition table = draft.table(numbers.getOrDefault(key.owner(), key.owner()));
       draft.work.add(
           switch (table.constraint(key.name()).orElseThrow()) {
-  case Unique unique -> new RowWork.CheckKey(table.number(), unique);
-  case ConstraintDefinition other -> new RowWork.CheckParents(table.number(), (ForeignKey) other);
-});
+            case Unique unique -> new RowWork.CheckKey(table.number(), unique);
+            case ConstraintDefinition other ->
+                new RowWork.CheckParents(table.number(), (ForeignKey) other);
+          });
     }
   }
 
@@ -169,7 +177,7 @@ private void addWork() {
   private void compare(TableDefinition old, TableDefinition table, List<Part.Constraint> parents) {
     long number = table.number();
     unprovenKeys(table).forEach(key -> parents.add(new Part.Constraint(number, key.name())));
-for (ForeignKey key : table.constraints(ForeignKey.class)) {
+    for (ForeignKey key : table.constraints(ForeignKey.class)) {
       if (Guards.needsProof(key)
           && (!Guards.holds(old, key)
               || isComputed(number, key.places())
@@ -223,7 +231,8 @@ for (ForeignKey key : table.constraints(ForeignKey.class)) {
   private static TableDefinition afresh(TableDefinition table) {
     TableDefinition filled =
         Guards.without(table, Guards.names(table).toList()).mapIndexes(IndexDefinition::filled);
-    return filled.immediatePrimaryKey()
+    return filled
+        .immediatePrimaryKey()
         .flatMap(key -> filled.index(key.index()))
         .map(index -> filled.replacing(index, index.filledAs(IndexDefinition.ROWS)))
         .orElse(filled);

@@ -2,8 +2,6 @@ package meridian.sql.engine.define;
 
 import static meridian.sql.engine.types.NumericType.NUMERIC;
 
-import meridian.sql.syntax.ConstraintTiming;
-import meridian.sql.catalog.Placement;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,6 +18,7 @@ import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
@@ -33,6 +32,7 @@ import meridian.sql.engine.types.FloatType;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.TableElement;
@@ -90,7 +90,12 @@ record Constraints(Draft draft) {
         .forEach(
             key ->
                 distinct.merge(
-                    List.of(key.columns(), key.options().included(), key.options().areNullsEqual(), key.options().timing()), key,
+                    List.of(
+                        key.columns(),
+                        key.options().included(),
+                        key.options().areNullsEqual(),
+                        key.options().timing()),
+                    key,
                     (first, next) ->
                         new TableElement.Key(
                             first.name().or(next::name),
@@ -147,9 +152,12 @@ record Constraints(Draft draft) {
     List<Integer> places = Lookup.places(table, key.columns());
     List<Integer> included = Lookup.places(table, key.options().included());
     ConstraintTiming timing = key.options().timing();
-if (timing.isDeferrable() && (key.options().areNullsEqual() || table.placement() instanceof Placement.ByColumn)) {
-  throw SqlError.unsupported("a deferrable key with NULLS NOT DISTINCT, or of rows that are placed by a column", "leave DEFERRABLE out");
-}
+    if (timing.isDeferrable()
+        && (key.options().areNullsEqual() || table.placement() instanceof Placement.ByColumn)) {
+      throw SqlError.unsupported(
+          "a deferrable key with NULLS NOT DISTINCT, or of rows that are placed by a column",
+          "leave DEFERRABLE out");
+    }
     if (key.isPrimary() && table.primaryKey().isPresent()) {
       throw secondPrimaryKey();
     }
@@ -174,9 +182,14 @@ if (timing.isDeferrable() && (key.options().areNullsEqual() || table.placement()
     draft.naming().requireFreeConstraint(table, name);
 
     boolean isNew = draft.before.stored().table(table.number()).isEmpty();
-    int number = key.isPrimary() && isNew && !timing.isDeferrable() ? IndexDefinition.ROWS : table.indexesUsed() + 1;
+    int number =
+        key.isPrimary() && isNew && !timing.isDeferrable()
+            ? IndexDefinition.ROWS
+            : table.indexesUsed() + 1;
     IndexDefinition.Kind kind =
-        timing.isDeferrable() ? IndexDefinition.Kind.PLAIN : key.isPrimary() ? IndexDefinition.Kind.PRIMARY : Indexes.unique(key.options());
+        timing.isDeferrable()
+            ? IndexDefinition.Kind.PLAIN
+            : key.isPrimary() ? IndexDefinition.Kind.PRIMARY : Indexes.unique(key.options());
     indexes.add(
         table,
         new IndexDefinition(
@@ -203,7 +216,10 @@ if (timing.isDeferrable() && (key.options().areNullsEqual() || table.placement()
                             ? column.nullable(false)
                             : column));
     // While a table is empty, storing its rows by the new key costs nothing.
-    if (key.isPrimary() && !key.timing().isDeferrable() && draft.before
+    if (key.isPrimary()
+        && !key.timing().isDeferrable()
+        && draft
+            .before
             .stored()
             .table(table)
             .filter(old -> !draft.sizes.exceeds(old, 0))
@@ -279,7 +295,7 @@ if (timing.isDeferrable() && (key.options().areNullsEqual() || table.placement()
     draft.naming().requireFreeConstraint(table, name);
     TableDefinition parent = draft.lookup().table(written.parent());
     checkPersistence(table, parent);
-List<Integer> places = Lookup.places(table, written.columns());
+    List<Integer> places = Lookup.places(table, written.columns());
     List<Integer> parentPlaces =
         written.parentColumns().isEmpty()
             ? parent
@@ -291,13 +307,14 @@ List<Integer> places = Lookup.places(table, written.columns());
                 .places()
             : Lookup.places(parent, written.parentColumns());
     if (written.parentColumns().isEmpty() && parent.immediatePrimaryKey().isEmpty()) {
-  throw deferrableParent(parent);
-}
-List<Integer> cleared = Lookup.places(table, written.cleared()).stream().distinct().toList();
-if (!places.containsAll(cleared)) {
-  throw SqlState.INVALID_COLUMN_REFERENCE.error("a column referenced in ON DELETE SET action must be part of foreign key");
-}
-Unique referenced = referenced(parent, parentPlaces);
+      throw deferrableParent(parent);
+    }
+    List<Integer> cleared = Lookup.places(table, written.cleared()).stream().distinct().toList();
+    if (!places.containsAll(cleared)) {
+      throw SqlState.INVALID_COLUMN_REFERENCE.error(
+          "a column referenced in ON DELETE SET action must be part of foreign key");
+    }
+    Unique referenced = referenced(parent, parentPlaces);
     Action onDelete = Action.valueOf(written.onDelete().replace(' ', '_'));
     Action onUpdate = Action.valueOf(written.onUpdate().replace(' ', '_'));
     if ((onUpdate.changesChildren() || (onDelete.changesChildren() && onDelete != Action.CASCADE))
@@ -321,26 +338,32 @@ Unique referenced = referenced(parent, parentPlaces);
             onDelete,
             onUpdate,
             written.timing(),
-            !written.isNotValid(), new ConstraintDefinition.ForeignKey.Options(written.matchesFully(), cleared));
+            !written.isNotValid(),
+            new ConstraintDefinition.ForeignKey.Options(written.matchesFully(), cleared));
     checkTypes(table, key);
 
     draft.edit(table.number(), old -> old.plus(key));
   }
 
   private static SqlError deferrableParent(TableDefinition parent) {
-    return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error("cannot use a deferrable key for referenced table \"%s\"", parent.name());
+    return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+        "cannot use a deferrable key for referenced table \"%s\"", parent.name());
   }
 
-private static void checkPersistence(TableDefinition child, TableDefinition parent) {
+  private static void checkPersistence(TableDefinition child, TableDefinition parent) {
     if (child.isTemporary() != parent.isTemporary()) {
-      throw SqlState.INVALID_TABLE_DEFINITION.error("constraints on %1$s tables may reference only %1$s tables", child.isTemporary() ? "temporary" : "permanent");
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "constraints on %1$s tables may reference only %1$s tables",
+          child.isTemporary() ? "temporary" : "permanent");
     }
-    if (parent.contents() == TableDefinition.Contents.DELETED_ON_COMMIT && child.contents() == TableDefinition.Contents.WRITTEN) {
-      throw SqlState.FEATURE_NOT_SUPPORTED.error("unsupported ON COMMIT and foreign key combination");
+    if (parent.contents() == TableDefinition.Contents.DELETED_ON_COMMIT
+        && child.contents() == TableDefinition.Contents.WRITTEN) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "unsupported ON COMMIT and foreign key combination");
     }
   }
 
-/// Returns the key on some columns. A unique index gets a constraint that users do not see.
+  /// Returns the key on some columns. A unique index gets a constraint that users do not see.
   private Unique referenced(TableDefinition parent, List<Integer> places) {
     IndexDefinition index =
         parent.indexes().stream()
@@ -358,9 +381,14 @@ private static void checkPersistence(TableDefinition child, TableDefinition pare
             .min(Comparator.comparing(one -> one.kind() != IndexDefinition.Kind.PRIMARY))
             .orElseThrow(
                 () ->
-                    parent.keyOn(places).filter(key -> key.places().size() == places.size()).isPresent() ? deferrableParent(parent) : SqlState.INVALID_FOREIGN_KEY.error(
-                        "there is no unique constraint matching given keys for referenced table \"%s\"",
-                        parent.name()));
+                    parent
+                            .keyOn(places)
+                            .filter(key -> key.places().size() == places.size())
+                            .isPresent()
+                        ? deferrableParent(parent)
+                        : SqlState.INVALID_FOREIGN_KEY.error(
+                            "there is no unique constraint matching given keys for referenced table \"%s\"",
+                            parent.name()));
     return parent.constraints(Unique.class).stream()
         .filter(key -> key.index() == index.number())
         .findFirst()

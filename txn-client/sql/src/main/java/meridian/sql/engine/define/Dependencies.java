@@ -144,7 +144,8 @@ record Dependencies(BoundCatalog catalog) {
           when view.tables().contains(used.number()) || names.test(view.query()) ->
           Stream.of(whole(view));
       case Definition.Domain domain
-          when domain.initial().map(IndexExpressions.Term::sql).filter(names).isPresent() ->
+          when isAmong(used, domain.types())
+              || domain.initial().map(IndexExpressions.Term::sql).filter(names).isPresent() ->
           Stream.of(whole(domain));
       case Definition.Domain domain ->
           domain.checks().stream()

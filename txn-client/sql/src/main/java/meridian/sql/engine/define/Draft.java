@@ -1,8 +1,5 @@
 package meridian.sql.engine.define;
 
-import java.util.stream.LongStream;
-import meridian.sql.catalog.QualifiedName;
-import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,11 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.Execution;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.schema.BoundCatalog;
@@ -115,12 +115,18 @@ final class Draft {
   private long nextTemporaryNumber() {
     long first = Temporary.first(stored().database());
     return LongStream.range(first, first + Temporary.COUNT_MAX)
-        .filter(number -> !stored().definitions().containsKey(number) && !before.stored().definitions().containsKey(number))
+        .filter(
+            number ->
+                !stored().definitions().containsKey(number)
+                    && !before.stored().definitions().containsKey(number))
         .findFirst()
-        .orElseThrow(() -> SqlState.PROGRAM_LIMIT_EXCEEDED.error("a session may have %d temporary objects: drop some", Temporary.COUNT_MAX));
+        .orElseThrow(
+            () ->
+                SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+                    "a session may have %d temporary objects: drop some", Temporary.COUNT_MAX));
   }
 
-TableDefinition table(long number) {
+  TableDefinition table(long number) {
     return stored().table(number).orElseThrow();
   }
 
@@ -150,7 +156,9 @@ TableDefinition table(long number) {
     stored().definitions().values().stream()
         .map(change)
         .forEach(one -> changed.put(one.number(), one));
-    long last = changed.headMap(Temporary.first(stored().database())).keySet().stream().reduce(stored().numberLast(), Math::max);
+    long last =
+        changed.headMap(Temporary.first(stored().database())).keySet().stream()
+            .reduce(stored().numberLast(), Math::max);
     set(new Catalog(stored().version(), last, changed, stored().extent()));
   }
 

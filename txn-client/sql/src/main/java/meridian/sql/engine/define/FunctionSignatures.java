@@ -46,6 +46,9 @@ record FunctionSignatures(Draft draft) {
       }
       if (!one.isInput()) {
         require(one.initial().isEmpty(), "only input parameters can have default values");
+        require(
+            !source.isProcedure() || (!hasDefault && !hasVariadic),
+            "procedure OUT parameters cannot follow one with a default value, or a VARIADIC one");
         continue;
       }
       require(!hasVariadic, "VARIADIC parameter must be the last input parameter");
@@ -92,6 +95,11 @@ record FunctionSignatures(Draft draft) {
   }
 
   private static void checkPolymorphism(FunctionSource source) {
+    if (source.isProcedure()
+        && !source.outputs().isEmpty()
+        && source.allTypes().stream().anyMatch(FunctionSignatures::isPolymorphic)) {
+      throw SqlError.unsupported("a polymorphic procedure with outputs", MANUAL);
+    }
     Stream<String> results =
         Stream.concat(
             source.outputs().stream().map(Parameter::type), source.resultTypes().stream());
@@ -135,6 +143,9 @@ record FunctionSignatures(Draft draft) {
   }
 
   static void checkReplacement(FunctionSource old, FunctionSource source) {
+    if (old.isProcedure() != source.isProcedure()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("cannot change routine kind");
+    }
     require(
         old.result().equals(source.result()) && columns(old).equals(columns(source)),
         "cannot change return type of existing function");

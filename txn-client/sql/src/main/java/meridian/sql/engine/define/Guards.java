@@ -51,7 +51,8 @@ final class Guards {
             one ->
                 needsProof(one)
                     && one.places().equals(key.places())
-                    && one.parent() == key.parent() && (one.options().matchesFully() || !key.options().matchesFully())
+                    && one.parent() == key.parent()
+                    && (one.options().matchesFully() || !key.options().matchesFully())
                     && one.parentPlaces().equals(key.parentPlaces()));
   }
 
@@ -80,15 +81,16 @@ final class Guards {
   /// With CASCADE, writers could delete children because of a constraint that then fails.
   private static ForeignKey restricting(ForeignKey key, String guard) {
     return new ForeignKey(
-        guard,
-        key.places(),
-        key.index(),
-        key.parent(),
-        key.parentPlaces(),
-        key.key(),
-        ConstraintDefinition.Action.RESTRICT,
-        ConstraintDefinition.Action.RESTRICT,
-        ConstraintTiming.NOT_DEFERRABLE).with(new ForeignKey.Options(key.options().matchesFully(), List.of()));
+            guard,
+            key.places(),
+            key.index(),
+            key.parent(),
+            key.parentPlaces(),
+            key.key(),
+            ConstraintDefinition.Action.RESTRICT,
+            ConstraintDefinition.Action.RESTRICT,
+            ConstraintTiming.NOT_DEFERRABLE)
+        .with(new ForeignKey.Options(key.options().matchesFully(), List.of()));
   }
 
   /// Returns the guards that read a column.

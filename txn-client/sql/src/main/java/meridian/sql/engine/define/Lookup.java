@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.catalog.Temporary;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,11 +9,13 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.SchemaStatement.Kind;
 import meridian.sql.syntax.SchemaStatement.Target;
 import meridian.sql.syntax.SqlError;
@@ -37,7 +38,8 @@ record Lookup(Draft draft) {
       case Definition.Sequence _ -> Kind.SEQUENCE;
       case Definition.EnumType _, Definition.CompositeType _ -> Kind.TYPE;
       case Definition.Domain _ -> Kind.DOMAIN;
-      case Definition.Routine _ -> Kind.FUNCTION;
+      case Definition.Routine routine ->
+          routine.source().isProcedure() ? Kind.PROCEDURE : Kind.FUNCTION;
       case Definition.Trigger _ -> Kind.TRIGGER;
       case Definition.Schema _ -> Kind.SCHEMA;
       case Definition.Extension _ -> Kind.EXTENSION;
@@ -72,9 +74,9 @@ record Lookup(Draft draft) {
     return switch (target.kind()) {
       case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE -> part(relation(name, target.kind()));
       case SCHEMA -> {
-if (Temporary.resolved(name.getFirst()).equals(Temporary.SCHEMA)) {
-  throw SqlError.unsupported("changing the temporary schema", "use DISCARD TEMP");
-}
+        if (Temporary.resolved(name.getFirst()).equals(Temporary.SCHEMA)) {
+          throw SqlError.unsupported("changing the temporary schema", "use DISCARD TEMP");
+        }
         requireSchema(name.getFirst());
         yield named(Definition.Schema.class, name.getFirst())
             .map(Lookup::whole)
@@ -85,7 +87,7 @@ if (Temporary.resolved(name.getFirst()).equals(Temporary.SCHEMA)) {
               named(Definition.Extension.class, name.getFirst())
                   .orElseThrow(() -> undefined("extension", name)));
       case TYPE, DOMAIN -> whole(type(name, target.kind()));
-      case FUNCTION -> whole(function(name, target.parameters()));
+      case FUNCTION, PROCEDURE, ROUTINE -> whole(routine(name, target.parameters(), target.kind()));
       case TRIGGER -> whole(trigger(relation(target.table()).definition(), name.getFirst()));
       case COLUMN -> {
         TableDefinition table = table(target.table(), "a comment on this column");
@@ -115,7 +117,7 @@ if (Temporary.resolved(name.getFirst()).equals(Temporary.SCHEMA)) {
   }
 
   void requireSchema(String name) {
-    if (name.equals("pg_catalog") || name.equals("information_schema") ) {
+    if (name.equals("pg_catalog") || name.equals("information_schema")) {
       throw SqlError.unsupported("a schema change in " + name, "use another schema");
     }
     if (!draft.names().hasSchema(name) && !Temporary.resolved(name).equals(Temporary.SCHEMA)) {
@@ -183,14 +185,21 @@ if (Temporary.resolved(name.getFirst()).equals(Temporary.SCHEMA)) {
     return type;
   }
 
-  Definition.Routine function(List<String> name, Optional<List<TypeName>> parameters) {
+  Definition.Routine routine(List<String> name, Optional<List<TypeName>> parameters, Kind kind) {
     requireQualifier(name);
     Optional<List<String>> types =
         parameters.map(all -> all.stream().map(new Routines(draft)::typeText).toList());
     List<Definition.Routine> found =
         draft.names().functions(name).stream()
-            .filter(one -> types.map(one.source().types()::equals).orElse(true))
+            .filter(
+                one ->
+                    types
+                        .map(wanted -> hasTypes(one.source(), wanted))
+                        .orElse(kind == Kind.ROUTINE || kindOf(one) == kind))
             .toList();
+    if (kind != Kind.ROUTINE && found.size() == 1 && kindOf(found.getFirst()) != kind) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("%s is not a %s", name.getLast(), kind.label());
+    }
     if (found.size() > 1) {
       throw SqlState.AMBIGUOUS_FUNCTION.error("function name \"%s\" is not unique", name.getLast());
     }
@@ -205,8 +214,20 @@ if (Temporary.resolved(name.getFirst()).equals(Temporary.SCHEMA)) {
         .orElseThrow(
             () ->
                 SqlState.UNDEFINED_FUNCTION.error(
-                    "function %s(%s) does not exist",
-                    String.join(".", name), String.join(", ", types.orElse(List.of()))));
+                    "%s %s(%s) does not exist",
+                    kind == Kind.PROCEDURE ? "procedure" : "function",
+                    String.join(".", name),
+                    String.join(", ", types.orElse(List.of()))));
+  }
+
+  /// A procedure may also be named with the types of all its parameters.
+  private static boolean hasTypes(FunctionSource source, List<String> types) {
+    return source.types().equals(types)
+        || (source.isProcedure()
+            && source.parameters().stream()
+                .map(FunctionSource.Parameter::type)
+                .toList()
+                .equals(types));
   }
 
   List<Definition.Trigger> triggers(Definition.Named table) {

@@ -1,10 +1,10 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.catalog.Temporary;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
@@ -74,8 +74,8 @@ record Namespaces(Draft draft) {
             .created(Stream.concat(statement.schema().stream(), Stream.of(name)).toList())
             .schema();
     if (schema.equals(Temporary.SCHEMA)) {
-  throw SqlError.unsupported("an extension in the temporary schema", "use another schema");
-}
-draft.put(new Definition.Extension(draft.nextNumber(), name, schema));
+      throw SqlError.unsupported("an extension in the temporary schema", "use another schema");
+    }
+    draft.put(new Definition.Extension(draft.nextNumber(), name, schema));
   }
 }

@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.catalog.Temporary;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +10,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.schema.DefaultNames;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.types.SqlState;
@@ -31,7 +31,9 @@ record Naming(Draft draft) {
     String schema =
         name.size() == 2
             ? name.getFirst()
-            : draft.names().searchPath().stream().filter(one -> one.equals(Temporary.SCHEMA) || draft.names().hasSchema(one)).findFirst()
+            : draft.names().searchPath().stream()
+                .filter(one -> one.equals(Temporary.SCHEMA) || draft.names().hasSchema(one))
+                .findFirst()
                 .orElseThrow(
                     () ->
                         SqlState.INVALID_SCHEMA_NAME.error(
@@ -40,12 +42,12 @@ record Naming(Draft draft) {
   }
 
   /// The temporary schema is created with its first object.
-QualifiedName in(String written, String name) {
-  String schema = Temporary.resolved(written);
-  draft.lookup().requireSchema(schema);
-  if (!draft.names().hasSchema(schema)) {
-    draft.put(new Definition.Schema(Temporary.first(draft.stored().database()), schema));
-  }
+  QualifiedName in(String written, String name) {
+    String schema = Temporary.resolved(written);
+    draft.lookup().requireSchema(schema);
+    if (!draft.names().hasSchema(schema)) {
+      draft.put(new Definition.Schema(Temporary.first(draft.stored().database()), schema));
+    }
     var full = new QualifiedName(schema, storable(name));
     if (!draft.stored().qualified(full.stored()).equals(full)) {
       throw SqlError.unsupported(

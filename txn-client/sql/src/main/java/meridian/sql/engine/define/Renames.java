@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.catalog.Temporary;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -11,6 +10,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
@@ -123,7 +123,7 @@ record Renames(Draft draft) {
     }
   }
 
-  /// Functions and composite types hold the names of their types.
+  /// Functions, domains and composite types hold the names of their types.
   private void renameInSignatures(String from, String to) {
     UnaryOperator<String> follow =
         text -> FunctionTypes.isOf(text, from) ? to + text.substring(from.length()) : text;
@@ -134,6 +134,15 @@ record Renames(Draft draft) {
                   new Definition.Routine(
                       old.number(), old.name(), old.source().mapTypes(follow), old.comment());
               case Definition.CompositeType type -> type.mapTypes(follow);
+              case Definition.Domain domain ->
+                  new Definition.Domain(
+                      domain.number(),
+                      domain.name(),
+                      domain.type(),
+                      follow.apply(domain.source()),
+                      domain.isNullable(),
+                      domain.initial(),
+                      domain.checks());
               default -> one;
             });
   }
@@ -228,9 +237,10 @@ record Renames(Draft draft) {
   private void move(Definition definition, String schema) {
     QualifiedName name = draft.naming().in(schema, draft.names().of(definition).name());
     if (Temporary.has(name) || Temporary.has(definition.number())) {
-  throw SqlState.FEATURE_NOT_SUPPORTED.error("cannot move objects into or out of temporary schemas");
-}
-if (definition instanceof Definition.Extension extension) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot move objects into or out of temporary schemas");
+    }
+    if (definition instanceof Definition.Extension extension) {
       draft.put(new Definition.Extension(extension.number(), extension.name(), schema));
       return;
     }
@@ -250,6 +260,11 @@ if (definition instanceof Definition.Extension extension) {
 
   void rename(SchemaStatement.RenamePart statement) {
     draft.onlyRenames = true;
+    if (statement.relation().kind() == Kind.DOMAIN) {
+      new DomainEdits(draft)
+          .renameConstraint(statement.relation().name(), statement.from(), statement.to());
+      return;
+    }
     draft
         .lookup()
         .optional(statement.ifExists(), () -> draft.lookup().relation(statement.relation().name()))

@@ -78,7 +78,11 @@ sealed interface Requirement {
   record Parents(ConstraintDefinition.ForeignKey key) implements Requirement {
     @Override
     public String identity() {
-      return "parent " + key.places() + key.parent() + key.parentPlaces() + (key.options().matchesFully() ? " full" : "");
+      return "parent "
+          + key.places()
+          + key.parent()
+          + key.parentPlaces()
+          + (key.options().matchesFully() ? " full" : "");
     }
   }
 }

@@ -1,7 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.engine.routine.Routine;
-import meridian.sql.engine.tree.Trigger;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +16,10 @@ import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SessionFacts;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.FunctionOptions;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.SchemaStatement;
@@ -55,7 +55,9 @@ record Routines(Draft draft) {
     QualifiedName name = draft.naming().created(statement.name());
     FunctionSource source =
         new FunctionSignatures(draft)
-            .checked(statement.source().mapTypes(text -> typeText(ColumnTypes.parse(text))));
+            .checked(
+                withOptions(statement.source(), statement.options())
+                    .mapTypes(text -> typeText(ColumnTypes.parse(text))));
     Optional<Definition.Routine> old = withParameters(name, source);
     if (old.isPresent() && !statement.replaces()) {
       throw duplicate(old.get().name());
@@ -71,6 +73,27 @@ record Routines(Draft draft) {
     if (!draft.context.setting("check_function_bodies").equals(Optional.of("off"))) {
       draft.work.add(new RowWork.Compile(function));
     }
+  }
+
+  void alter(SchemaStatement.AlterFunction statement) {
+    var old =
+        (Definition.Routine) draft.stored().get(draft.lookup().find(statement.target()).owner());
+    draft.put(
+        new Definition.Routine(
+            old.number(),
+            old.name(),
+            withOptions(old.source(), statement.options()),
+            old.comment()));
+  }
+
+  private FunctionSource withOptions(FunctionSource source, FunctionOptions options) {
+    FunctionSource changed =
+        options.applyTo(
+            source, draft.context instanceof SessionFacts session ? session.user() : "");
+    if (!options.settings().isEmpty()) {
+      draft.work.add(new RowWork.CheckSettings(changed.traits().settings()));
+    }
+    return changed;
   }
 
   Optional<Definition.Routine> withParameters(QualifiedName name, FunctionSource source) {
@@ -92,7 +115,9 @@ record Routines(Draft draft) {
             .mapCondition(
                 sql -> condition(draft.description(table.number()), statement.source(), sql));
     Definition.Routine function =
-        draft.lookup().function(statement.function(), Optional.of(List.of()));
+        draft
+            .lookup()
+            .routine(statement.function(), Optional.of(List.of()), SchemaStatement.Kind.ROUTINE);
     if (!function.source().isTrigger()) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "function %s must return type trigger", function.name());

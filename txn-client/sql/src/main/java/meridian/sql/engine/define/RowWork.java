@@ -1,11 +1,13 @@
 package meridian.sql.engine.define;
 
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.engine.schema.StoredQuery;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.syntax.SettingClause;
 
 /// Something that a schema change must do besides storing its catalog. Tables are given by their
 /// numbers in the new catalog.
@@ -18,8 +20,10 @@ public sealed interface RowWork {
       case Finish finish -> OptionalLong.of(finish.table());
       case CheckRows check -> OptionalLong.of(check.table());
       case CheckParents check -> OptionalLong.of(check.table());
-case CheckKey check -> OptionalLong.of(check.table());
-      case Fill _, Clear _, Restart _, Continue _, Compile _ -> OptionalLong.empty();
+      case CheckKey check -> OptionalLong.of(check.table());
+      case CheckDomain check -> OptionalLong.of(check.table());
+      case Fill _, Clear _, Restart _, Continue _, Compile _, CheckSettings _ ->
+          OptionalLong.empty();
     };
   }
 
@@ -50,7 +54,13 @@ case CheckKey check -> OptionalLong.of(check.table());
   /// Checks that no two rows have the same deferrable key.
   record CheckKey(long table, ConstraintDefinition.Unique key) implements RowWork {}
 
-/// Sets how many values of a sequence are used up.
+  /// Checks the values of some columns against the constraints of their domains.
+  record CheckDomain(long table, List<Integer> places) implements RowWork {}
+
+  /// Checks the SET clauses of a function.
+  record CheckSettings(List<SettingClause> assignments) implements RowWork {}
+
+  /// Sets how many values of a sequence are used up.
   record Restart(Definition.Sequence sequence, long taken) implements RowWork {}
 
   /// Makes a sequence go on after the values of the one that it replaces.

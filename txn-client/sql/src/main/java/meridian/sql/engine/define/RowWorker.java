@@ -2,7 +2,6 @@ package meridian.sql.engine.define;
 
 import static java.util.Objects.requireNonNull;
 
-import meridian.sql.catalog.Temporary;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.function.BiConsumer;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.catalog.Batches;
@@ -65,10 +65,14 @@ record RowWorker(Definer.Step step) {
               eachPage(table, (rows, page) -> page.forEach(rows::check));
           case RowWork.CheckParents(long table, var key) ->
               eachPage(table, (rows, page) -> rows.checkForeignKey(key, page));
-          case RowWork.CheckKey(long table, var key) -> eachPage(table, (rows, page) -> rows.checkKey(key, page));
-case RowWork.Restart(var sequence, long taken) -> step.restart(sequence, taken);
+          case RowWork.CheckKey(long table, var key) ->
+              eachPage(table, (rows, page) -> rows.checkKey(key, page));
+          case RowWork.CheckDomain(long table, var places) ->
+              eachPage(table, (rows, page) -> rows.checkDomains(places, page));
+          case RowWork.CheckSettings(var assignments) -> step.withSettings(assignments, () -> {});
+          case RowWork.Restart(var sequence, long taken) -> step.restart(sequence, taken);
           case RowWork.Compile(var function) ->
-              StoredObjects.routine(function, SchemaRunner.bound(step)).check(step.catalog(), step);
+              StoredObjects.routine(function, SchemaRunner.bound(step)).check(step);
           case RowWork.Continue _ -> throw new IllegalStateException("not prepared: " + one);
         }
       }
@@ -120,12 +124,13 @@ case RowWork.Restart(var sequence, long taken) -> step.restart(sequence, taken);
     Catalog catalog = step.catalog().stored();
     String table = catalog.table(number).orElseThrow().name();
     // Without such triggers, TRUNCATE does no more than the DELETE that its user may run.
-    if (!Temporary.has(number) && catalog.all(Definition.Trigger.class).stream()
-        .anyMatch(
-            one ->
-                one.table().equals(table)
-                    && one.isEnabled()
-                    && one.source().events().contains(TriggerSource.Event.DELETE))) {
+    if (!Temporary.has(number)
+        && catalog.all(Definition.Trigger.class).stream()
+            .anyMatch(
+                one ->
+                    one.table().equals(table)
+                        && one.isEnabled()
+                        && one.source().events().contains(TriggerSource.Event.DELETE))) {
       step.transaction().delete(SqlKeyLayout.truncationGuard(catalog.database()));
     }
     eachPage(number, (rows, page) -> page.forEach(rows::delete));

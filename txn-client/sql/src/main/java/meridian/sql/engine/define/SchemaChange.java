@@ -107,8 +107,10 @@ public record SchemaChange(
       case CreateComposite create -> new UserTypes(draft).create(create);
       case AddLabel add -> new UserTypes(draft).add(add);
       case RenameLabel rename -> new UserTypes(draft).rename(rename);
-      case CreateDomain create -> new UserTypes(draft).create(create);
+      case CreateDomain create -> new DomainEdits(draft).create(create);
       case CreateFunction create -> new Routines(draft).create(create);
+      case SchemaStatement.AlterFunction alter -> new Routines(draft).alter(alter);
+      case SchemaStatement.AlterDomain alter -> new DomainEdits(draft).alter(alter);
       case CreateTrigger create -> new Routines(draft).create(create);
       case Tune tune -> draft.lookup().ifFound(tune.target(), tune.ifExists(), _ -> {});
       case Rename rename -> new Renames(draft).rename(rename);
@@ -136,7 +138,9 @@ public record SchemaChange(
       case CreateEnum _, CreateComposite _ -> "CREATE TYPE";
       case AddLabel _, RenameLabel _ -> "ALTER TYPE";
       case CreateDomain _ -> "CREATE DOMAIN";
-      case CreateFunction _ -> "CREATE FUNCTION";
+      case CreateFunction create -> "CREATE " + create.source().kind();
+      case SchemaStatement.AlterFunction alter -> "ALTER " + alter.target().kind().words();
+      case SchemaStatement.AlterDomain _ -> "ALTER DOMAIN";
       case CreateTrigger _ -> "CREATE TRIGGER";
       case Tune tune -> "ALTER " + tune.target().kind().words();
       case Rename rename -> "ALTER " + rename.target().kind().words();

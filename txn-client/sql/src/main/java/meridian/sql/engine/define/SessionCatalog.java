@@ -1,11 +1,11 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.catalog.Definition;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.catalog.View;
@@ -36,10 +36,16 @@ public final class SessionCatalog implements Schemas {
 
   /// @param isOwnDatabase tests whether a name may qualify a schema
   public static SessionCatalog of(
-      Catalog stored, Map<Long, Definition> temporary, List<String> searchPath, Predicate<String> isOwnDatabase) {
+      Catalog stored,
+      Map<Long, Definition> temporary,
+      List<String> searchPath,
+      Predicate<String> isOwnDatabase) {
     return new SessionCatalog(
         new BoundCatalog(
-            new Names(TemporaryDefinitions.merged(new Upgrade(stored).catalog(), temporary), searchPath, isOwnDatabase),
+            new Names(
+                TemporaryDefinitions.merged(new Upgrade(stored).catalog(), temporary),
+                searchPath,
+                isOwnDatabase),
             new StoredObjects()));
   }
 

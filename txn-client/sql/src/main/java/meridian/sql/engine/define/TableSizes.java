@@ -27,7 +27,9 @@ record TableSizes(Definer definer, Definer.Step step, int rowsMax, boolean mayRe
   public boolean isTooLargeToClear(TableDefinition table) {
     int keysPerRow = table.indexNumbers().size() * (1 + table.keys().mirrors().size());
     int rows = (int) Math.min(Limits.TXN_KEYS_MAX, (long) CLEARED_STEPS * rowsMax / keysPerRow);
-    return mayRenumber && !table.isTemporary() && (definer.isInTransaction()
+    return mayRenumber
+        && !table.isTemporary()
+        && (definer.isInTransaction()
             ? exceeds(step.transaction(), table, rows, Limits.TXN_READ_BYTES_MAX / 2)
             : isLarge(table));
   }
@@ -36,9 +38,9 @@ record TableSizes(Definer definer, Definer.Step step, int rowsMax, boolean mayRe
   /// whose commit would otherwise conflict with every writer of a busy table.
   @Override
   public boolean exceeds(TableDefinition table, int rows) {
-if (table.isTemporary()) {
-  return false; // No limit of a transaction applies to its rows.
-}
+    if (table.isTemporary()) {
+      return false; // No limit of a transaction applies to its rows.
+    }
     return definer.isInTransaction()
         ? exceeds(step.transaction(), table, rows, Steps.BYTES)
         : definer

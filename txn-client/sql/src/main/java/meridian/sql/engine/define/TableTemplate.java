@@ -151,7 +151,8 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
         new TableElement.IndexOptions(
             index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL,
             table.columnNames(index.declared().included()),
-            Optional.empty(), key.timing()));
+            Optional.empty(),
+            key.timing()));
   }
 
   /// Gives the new table the other indexes, and the comments.

@@ -1,7 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.catalog.Placement;
-import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,9 +7,11 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.TableDefinition.Contents;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Normalizer;
@@ -69,7 +69,7 @@ record Tables(Draft draft) {
     draft.naming().requireFreeRelation(name);
     draft.naming().requireFreeType(name);
     long number = draft.nextNumber(name);
-boolean isView = contents == Contents.MATERIALIZED || contents == Contents.UNPOPULATED;
+    boolean isView = contents == Contents.MATERIALIZED || contents == Contents.UNPOPULATED;
     draft.put(
         new TableDefinition(
             number,
@@ -82,7 +82,9 @@ boolean isView = contents == Contents.MATERIALIZED || contents == Contents.UNPOP
             List.of(),
             "",
             contents,
-            Temporary.has(name) && placement.isEmpty() ? Placement.Copies.in(Placement.DEFAULT_TABLESPACE) : new Placements(draft).ofNewTable(placement, isView)));
+            Temporary.has(name) && placement.isEmpty()
+                ? Placement.Copies.in(Placement.DEFAULT_TABLESPACE)
+                : new Placements(draft).ofNewTable(placement, isView)));
     return number;
   }
 
@@ -104,7 +106,8 @@ boolean isView = contents == Contents.MATERIALIZED || contents == Contents.UNPOP
     if (isView) {
       draft.put(
           new ViewDefinition(
-              draft.nextNumber(name), MaterializedViews.queryName(name.stored()),
+              draft.nextNumber(name),
+              MaterializedViews.queryName(name.stored()),
               fields.stream().map(Field::name).toList(),
               query.stored(),
               query.relations(),
@@ -116,9 +119,11 @@ boolean isView = contents == Contents.MATERIALIZED || contents == Contents.UNPOP
     }
   }
 
-  private static Contents contents(QualifiedName table, Optional<SchemaStatement.OnCommit> onCommit) {
+  private static Contents contents(
+      QualifiedName table, Optional<SchemaStatement.OnCommit> onCommit) {
     if (onCommit.isPresent() && !Temporary.has(table)) {
-      throw SqlState.INVALID_TABLE_DEFINITION.error("ON COMMIT can only be used on temporary tables");
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "ON COMMIT can only be used on temporary tables");
     }
     return switch (onCommit.orElse(SchemaStatement.OnCommit.PRESERVE_ROWS)) {
       case PRESERVE_ROWS -> Contents.WRITTEN;
@@ -127,7 +132,7 @@ boolean isView = contents == Contents.MATERIALIZED || contents == Contents.UNPOP
     };
   }
 
-private static Contents contents(boolean hasData) {
+  private static Contents contents(boolean hasData) {
     return hasData ? Contents.MATERIALIZED : Contents.UNPOPULATED;
   }
 

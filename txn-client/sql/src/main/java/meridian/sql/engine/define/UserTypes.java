@@ -3,27 +3,23 @@ package meridian.sql.engine.define;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.IndexExpressions.Term;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Overload;
-import meridian.sql.engine.functions.Types;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Domains;
 import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.StoredQuery;
 import meridian.sql.engine.schema.TableRules;
-import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.ArrayValue;
@@ -38,9 +34,9 @@ import meridian.sql.syntax.SchemaStatement.Kind;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TableElement;
 
-/// Creates and alters enums, domains and composite types.
+/// Creates and alters enums and composite types.
 record UserTypes(Draft draft) {
-  private QualifiedName created(List<String> written) {
+  QualifiedName created(List<String> written) {
     QualifiedName name = draft.naming().created(written);
     draft.naming().requireFreeType(name);
     return name;
@@ -139,6 +135,12 @@ record UserTypes(Draft draft) {
     }
     Type<?> bound = draft.catalog().type(type);
     for (TableDefinition table : draft.stored().all(TableDefinition.class)) {
+      if (draft.stored().containersOf(type).stream()
+          .anyMatch(outer -> !outer.equals(type) && outer.isUsedBy(table))) {
+        throw SqlError.unsupported(
+            "renaming a label that " + table.name() + " stores within a domain or a composite type",
+            "add the new label, and update the rows");
+      }
       if (type.isUsedBy(table)) {
         TableDescription description = draft.description(table.number());
         Map<Integer, Scalar> values = draft.copy(table.number());
@@ -193,7 +195,9 @@ record UserTypes(Draft draft) {
               view.tables());
       case Definition.Domain domain ->
           domain.mapTerms(
-              term -> term.map(over.apply(List.of(Domains.value(Domains.base(domain))))));
+              term ->
+                  term.map(
+                      over.apply(List.of(Domains.value(Domains.base(draft.catalog(), domain))))));
       case Definition.Trigger trigger ->
           trigger.with(
               trigger
@@ -205,65 +209,5 @@ record UserTypes(Draft draft) {
                                   Dependencies.tableOf(draft.names(), trigger).number())))));
       default -> definition;
     };
-  }
-
-  void create(SchemaStatement.CreateDomain statement) {
-    QualifiedName name = created(statement.name());
-    TableElement.Column value = statement.value();
-    Field base = new Columns(draft).field("value", value.type(), value.hasCollation());
-    if (base.type().category() == Category.PSEUDO) {
-      throw SqlState.DATATYPE_MISMATCH.error(
-          "\"%s\" is not a valid base type for a domain", base.type());
-    }
-    if (!Types.SCALARS.contains(ColumnTypes.element(base.type()))) {
-      throw SqlError.unsupported("a domain over the type " + base.type(), "use a built-in type");
-    }
-    Optional<Term> initial =
-        value
-            .value()
-            .map(
-                clause -> {
-                  if (clause instanceof TableElement.Default(String sql)) {
-                    return new Term(new Columns(draft).initial(sql, base));
-                  }
-                  throw SqlError.unsupported("a generated domain", "generate the column");
-                });
-    var domain =
-        new Definition.Domain(
-            draft.nextNumber(name),
-            name.stored(),
-            ColumnTypes.encoding(base.type(), base.modifier()),
-            ColumnTypes.declared(base.type(), base.modifier()),
-            !value.isNotNull().orElse(false),
-            initial,
-            List.of());
-    // No check sees the domain itself, which would make it recursive.
-    Normalizer normalizer = draft.normalizer();
-    draft.put(domain);
-    for (TableElement.Constraint constraint : value.constraints()) {
-      if (!(constraint instanceof TableElement.Check check)) {
-        throw SqlState.SYNTAX_ERROR.error("keys are not possible for domains");
-      }
-      String checkName =
-          check.name().orElseGet(() -> draft.naming().constraint(name, List.of(), "check"));
-      if (domain.checks().stream().anyMatch(one -> one.name().equals(checkName))) {
-        throw SqlState.DUPLICATE_OBJECT.error(
-            "constraint \"%s\" for domain \"%s\" already exists", checkName, name.name());
-      }
-      var condition =
-          new Term(
-              normalizer
-                  .expression(
-                      check.expression(),
-                      List.of(Domains.value(base)),
-                      Optional.of(TableRules.CONDITION))
-                  .stored());
-      domain =
-          domain.with(
-              initial,
-              Relation.concat(
-                  domain.checks(), List.of(new Definition.Domain.Check(checkName, condition))));
-      draft.put(domain);
-    }
   }
 }

@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.catalog.Temporary;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import java.util.stream.IntStream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.types.Field;
@@ -77,12 +77,13 @@ record Views(Draft draft) {
     }
     draft.notice("view \"" + name.name() + "\" will be a temporary view");
     if (written.size() > 1) {
-      throw SqlState.INVALID_TABLE_DEFINITION.error("cannot create temporary relation in non-temporary schema");
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "cannot create temporary relation in non-temporary schema");
     }
     return draft.naming().in(Temporary.SCHEMA, name.name());
   }
 
-private void checkReplacement(ViewDefinition old, List<Field> fields, List<Long> relations) {
+  private void checkReplacement(ViewDefinition old, List<Field> fields, List<Long> relations) {
     // The types of a view that could not be translated are unknown, and replacing it is the remedy.
     boolean keepsColumns =
         StoredSql.isCurrent(old.query())

@@ -99,11 +99,13 @@ final class CreationOrder {
       case TableDefinition table -> needs(table);
       case ViewDefinition view -> named(Stream.of(view.query()));
       case Definition.Domain domain ->
-          named(
-              Stream.concat(
-                      domain.initial().stream(),
-                      domain.checks().stream().map(Definition.Domain.Check::condition))
-                  .map(term -> term.sql()));
+          Stream.concat(
+              owners(domain.types()),
+              named(
+                  Stream.concat(
+                          domain.initial().stream(),
+                          domain.checks().stream().map(Definition.Domain.Check::condition))
+                      .map(term -> term.sql())));
       case Definition.Routine function -> owners(function.source().allTypes());
       case Definition.CompositeType type -> owners(type.types());
       default -> Stream.empty();

@@ -124,7 +124,7 @@ public record SchemaPrinter(BoundCatalog catalog) {
     FunctionSource source = texts.source(function);
     return withComment(
         source.sql(name(function)),
-        "FUNCTION " + name(function) + "(" + String.join(", ", source.types()) + ")",
+        source.kind() + " " + name(function) + "(" + String.join(", ", source.types()) + ")",
         function.comment());
   }
 
@@ -138,11 +138,13 @@ public record SchemaPrinter(BoundCatalog catalog) {
   }
 
   private String domain(Definition.Domain domain) {
-    Field base = Domains.base(domain);
+    Field base = Domains.base(catalog, domain);
     return "CREATE DOMAIN %s AS %s%s%s%s"
         .formatted(
             name(domain),
-            ColumnTypes.declared(base.type(), base.modifier()),
+            domain.types().isEmpty()
+                ? ColumnTypes.declared(base.type(), base.modifier())
+                : new ObjectTexts(catalog).shownType(domain.source()),
             domain
                 .initial()
                 .map(term -> " DEFAULT " + TablePrinter.initial(catalog, term.sql()))

@@ -82,7 +82,8 @@ final class LockOperator implements Operator {
   private List<Key> keys(@Nullable Object[] row, Frame frame) {
     var keys = new ArrayList<Key>(versions.length);
     for (int i = 0; i < versions.length; i++) {
-      if (!tables.get(i).isTemporary() && versions[i].evaluate(row, frame) instanceof byte[] version) {
+      if (!tables.get(i).isTemporary()
+          && versions[i].evaluate(row, frame) instanceof byte[] version) {
         keys.add(tables.get(i).lockKey(version));
       }
     }

@@ -46,6 +46,13 @@ public sealed interface Body {
     List<List<String>> calledNames();
   }
 
+  /// Marks the body of a procedure. Its row has the outputs among its parameters too, and returns
+  /// them as a record.
+  interface Procedure extends UserDefined {
+    /// The positions of the outputs among the parameters.
+    List<Integer> outputs();
+  }
+
   /// A conversion that changes only the type, such as that from `varchar` to `text`.
   record Same() implements Body {}
 

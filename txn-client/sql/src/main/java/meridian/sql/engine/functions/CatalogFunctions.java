@@ -229,7 +229,10 @@ final class CatalogFunctions {
     rows.function("pg_is_in_recovery")
         .computes(BOOL, _ -> false)
         .volatility(Overload.Volatility.VOLATILE);
-    rows.function("pg_my_temp_schema").computes(OID, call -> objects(call).find(Kind.SCHEMA, "pg_temp_1", call.context()).orElse(0)).stable();
+    rows.function("pg_my_temp_schema")
+        .computes(
+            OID, call -> objects(call).find(Kind.SCHEMA, "pg_temp_1", call.context()).orElse(0))
+        .stable();
     rows.function("pg_is_other_temp_schema", OID).returns(BOOL, _ -> false).stable();
     rows.function("pg_tablespace_location", OID).returns(TEXT, _ -> "").stable();
   }

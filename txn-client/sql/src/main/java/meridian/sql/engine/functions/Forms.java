@@ -99,6 +99,9 @@ public final class Forms {
       strict(
           "field", (Body.Binary<RecordValue, Integer, ?>) (row, index) -> row.values().get(index));
 
+  /// Takes a record, a new value and the index of its field, and returns the changed record.
+  public static final Overload SET_FIELD = lax("set field", PartAssignments::field);
+
   private Forms() {}
 
   /// Adapts a function of `VARIADIC "any"` to a call that passes one array after VARIADIC.

@@ -4,6 +4,7 @@ import static meridian.sql.engine.json.JsonbType.JSONB;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.PseudoType.ANYARRAY;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Gatherers;
@@ -11,10 +12,14 @@ import java.util.stream.IntStream;
 import meridian.sql.engine.json.Jsonb;
 import meridian.sql.engine.json.JsonbEdit;
 import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.SqlState;
+import org.jspecify.annotations.Nullable;
 
-/// The bodies of the [Forms] that assign to subscripts. Each takes the whole value, the new part,
-/// and then the subscripts.
+/// The bodies of the [Forms] that assign to parts. Each takes the whole value, the new part, and
+/// then the subscripts.
 final class PartAssignments {
   private static final int FIRST_SUBSCRIPT = 2;
 
@@ -51,6 +56,17 @@ final class PartAssignments {
         call.isNull(0) ? empty : call.get(0, JSONB),
         path,
         call.isNull(1) ? Jsonb.NULL : call.get(1, JSONB));
+  }
+
+  /// A NULL record becomes one of NULLs.
+  static RecordValue field(Call call) {
+    List<Field> fields = ((RecordType) call.resultType()).fields().orElseThrow();
+    @Nullable Object[] values =
+        call.value(0) instanceof RecordValue old
+            ? old.values().toArray()
+            : new Object[fields.size()];
+    values[call.get(FIRST_SUBSCRIPT, INT4)] = call.value(1);
+    return new RecordValue(fields, Arrays.asList(values));
   }
 
   private static ArrayValue array(Call call) {

@@ -102,9 +102,9 @@ public final class Obstacles {
     }
     TableDescription table = change.table().description();
     if (!target.deferrableKeys().isEmpty()) {
-  return Optional.of("its table has a deferrable key");
-}
-for (int position : table.positions(keyPlaces().orElse(List.of()))) {
+      return Optional.of("its table has a deferrable key");
+    }
+    for (int position : table.positions(keyPlaces().orElse(List.of()))) {
       ColumnDefinition column = table.columns().get(position).stored();
       if (change.actions().getFirst().positions().contains(position)
           || column.filling() instanceof ColumnDefinition.Filling.Generated

@@ -449,7 +449,12 @@ public final class RestoredTable {
                     source.qualified(parent.name()).sql(),
                     parent.columnList(key.parentPlaces(), Token::quoted),
                     key.options().matchesFully() ? " MATCH FULL" : "",
-key.onDelete().name().replace('_', ' ') + (key.options().cleared().isEmpty() ? "" : " (" + table.columnList(key.options().cleared(), Token::quoted) + ")"),
+                    key.onDelete().name().replace('_', ' ')
+                        + (key.options().cleared().isEmpty()
+                            ? ""
+                            : " ("
+                                + table.columnList(key.options().cleared(), Token::quoted)
+                                + ")"),
                     key.onUpdate().name().replace('_', ' ') + key.attributes()));
       }
     }

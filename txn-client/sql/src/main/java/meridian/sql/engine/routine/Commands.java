@@ -1,14 +1,17 @@
 package meridian.sql.engine.routine;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
+import org.jspecify.annotations.Nullable;
 
 /// Compiles the statements of PL/pgSQL that run SQL: PERFORM, EXECUTE, and SQL statements with or
 /// without INTO.
@@ -37,7 +40,21 @@ record Commands(BlockParser blocks) {
       Sql query = blocks.source().expression(names);
       return Step.of(call -> counted(call, query.run(call, Into::count)));
     }
+    if (in.is("CALL")) {
+      Sql procedure = blocks.source().unit.sql(blocks.source().until(in.offset()), names);
+      return Step.of(call -> call(procedure, call));
+    }
     return in.take("EXECUTE") ? execute(names) : statement(names);
+  }
+
+  private static void call(Sql procedure, Activation call) {
+    List<Target> targets = procedure.outputs(call);
+    for (@Nullable Object[] values : procedure.run(call, result -> result.rows().next(1))) {
+      var row = new RecordValue(procedure.fields(call), Arrays.asList(values));
+      for (int i = 0; i < targets.size(); i++) {
+        targets.get(i).assign(call, Conversions.fieldOf(row, i));
+      }
+    }
   }
 
   private void counted(Activation call, long rows) {

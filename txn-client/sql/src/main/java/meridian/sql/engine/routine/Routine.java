@@ -19,6 +19,7 @@ import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SessionFacts;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.TriggerDepth;
 import meridian.sql.engine.types.Type;
@@ -28,8 +29,8 @@ import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import org.jspecify.annotations.Nullable;
 
-/// A function in SQL or PL/pgSQL. Any number of sessions can share it. It keeps its plans for as
-/// long as it is called with the same catalog.
+/// A function or a procedure in SQL or PL/pgSQL. Any number of sessions can share it. It keeps its
+/// plans for as long as it is called with the same catalog.
 public final class Routine {
   /// Each level takes dozens of frames of the thread's stack.
   private static final int DEPTH_MAX = 100;
@@ -41,6 +42,7 @@ public final class Routine {
   private final String body;
   private final Volatility volatility;
   private final boolean isStrict;
+  private final FunctionSource.Traits traits;
 
   /// Threads may race to replace it, which only costs time.
   private volatile @Nullable Program program;
@@ -50,7 +52,13 @@ public final class Routine {
 
   /// @param isSql whether its language is SQL, rather than PL/pgSQL
   public Routine(
-      Signature signature, boolean isSql, String body, Volatility volatility, boolean isStrict) {
+      Signature signature,
+      boolean isSql,
+      String body,
+      Volatility volatility,
+      boolean isStrict,
+      FunctionSource.Traits traits) {
+    this.traits = traits;
     this.signature = signature;
     this.isSql = isSql;
     this.body = body;
@@ -67,27 +75,41 @@ public final class Routine {
         source.isSql(),
         source.body(),
         Volatility.valueOf(source.volatility().name()),
-        source.isStrict());
+        source.isStrict(),
+        source.traits());
   }
 
   /// Runs the body of DO.
   public static void run(String body, Execution execution) {
     var _ =
-        new Routine(Signature.ofBlock(), false, body, Volatility.VOLATILE, false)
+        new Routine(
+                Signature.ofBlock(),
+                false,
+                body,
+                Volatility.VOLATILE,
+                false,
+                FunctionSource.Traits.NONE)
             .call(List.of(), Optional.empty(), execution);
   }
 
   /// Makes the checks of CREATE FUNCTION: the syntax and the types of variables, and for a function
   /// in SQL also the names and the result.
-  public void check(Catalog catalog, Context context) {
-    Program compiled = compile(catalog, context);
-    if (!signature.isPolymorphic()) {
-      compiled.check().accept(context);
-    }
+  public void check(Execution execution) {
+    execution.withSettings(
+        traits.settings(),
+        () -> {
+          Program compiled = compile(execution.catalog(), execution);
+          if (!signature.isPolymorphic()) {
+            compiled.check().accept(execution);
+          }
+        });
   }
 
   /// Returns its row for the function table.
   public Overload overload() {
+    if (traits.isProcedure()) {
+      return ProcedureBody.overload(this, signature);
+    }
     var names = new ArrayList<>(signature.parameters().stream().map(Field::name).toList());
     if (signature.outputs().size() == 1 && !signature.outputs().getFirst().name().isEmpty()) {
       names.add(signature.outputs().getFirst().name());
@@ -105,7 +127,7 @@ public final class Routine {
         signature.returnsSet() ? new SetCall(this) : new ValueCall(this));
   }
 
-  private List<List<String>> calledNames() {
+  List<List<String>> calledNames() {
     List<Token> tokens = Lexer.tokens(body);
     var names = new ArrayList<List<String>>();
     for (int i = 0; i + 1 < tokens.size(); i++) {
@@ -145,7 +167,7 @@ public final class Routine {
 
   /// Returns the body of one trigger. It has its own plans, because they depend on the table.
   public Trigger.Body trigger(TriggerSite site) {
-    var own = new Routine(signature, isSql, body, volatility, isStrict);
+    var own = new Routine(signature, isSql, body, volatility, isStrict, traits);
     return (event, oldRow, newRow, context) ->
         site.row(
             own.call(
@@ -156,12 +178,20 @@ public final class Routine {
   }
 
   private Activation call(Call call) {
+    return call(call, IntStream.range(0, call.count()).boxed().toList());
+  }
+
+  /// @param inputs the positions of the arguments that it takes
+  Activation call(Call call, List<Integer> inputs) {
     if (signature.isTrigger()) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "trigger functions can only be called as triggers");
     }
     return (signature.isPolymorphic() ? instance(call) : this)
-        .call(Arrays.asList(call.arguments()), Optional.empty(), Execution.of(call.context()));
+        .call(
+            inputs.stream().<@Nullable Object>map(call::value).toList(),
+            Optional.empty(),
+            Execution.of(call.context()));
   }
 
   private Routine instance(Call call) {
@@ -174,7 +204,12 @@ public final class Routine {
         types,
         _ ->
             new Routine(
-                signature.resolved(types, call.resultType()), isSql, body, volatility, isStrict));
+                signature.resolved(types, call.resultType()),
+                isSql,
+                body,
+                volatility,
+                isStrict,
+                traits));
   }
 
   /// @param rowType for a trigger, the type of its first two variables
@@ -187,6 +222,30 @@ public final class Routine {
           DEPTH_MAX);
     }
     execution.checkCanceled();
+    traits.definer().ifPresent(definer -> requireUser(definer, execution));
+    if (traits.settings().isEmpty()) {
+      return run(arguments, rowType, execution, depth);
+    }
+    var finished = new ArrayList<Activation>(1);
+    execution.withSettings(
+        traits.settings(), () -> finished.add(run(arguments, rowType, execution, depth)));
+    return finished.getFirst();
+  }
+
+  /// The servers know only the session's user, so no routine can have the rights of another.
+  private void requireUser(String definer, Context context) {
+    if (!SessionFacts.of(context).user().equals(definer)) {
+      throw SqlError.unsupported(
+          "running %s with the rights of its definer, %s,".formatted(signature, definer),
+          "grant its callers what it needs, and alter it to SECURITY INVOKER");
+    }
+  }
+
+  private Activation run(
+      List<@Nullable Object> arguments,
+      Optional<RecordType> rowType,
+      Execution execution,
+      int depth) {
     Program compiled = program;
     if (compiled == null || !compiled.isFor(execution.catalog())) {
       program = compiled = compile(execution.catalog(), execution);

@@ -57,7 +57,7 @@ public record Signature(
     return all.stream().map(one -> new Field(one.name(), types.apply(one.type()))).toList();
   }
 
-  private static RecordType recordOf(List<Field> outputs) {
+  static RecordType recordOf(List<Field> outputs) {
     var fields = new ArrayList<Field>();
     for (Field output : outputs) {
       String name = output.name().isEmpty() ? "column" + (fields.size() + 1) : output.name();

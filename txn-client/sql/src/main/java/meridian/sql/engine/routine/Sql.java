@@ -32,6 +32,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
@@ -77,9 +78,11 @@ final class Sql {
     return parsed.statement();
   }
 
-  /// Whether a statement is a query or a change, which alone can have parameters and a plan.
+  /// Whether a statement is a query, a change or CALL, which alone can have parameters and a plan.
   static boolean isData(Statement statement) {
-    return statement instanceof Statement.Read || statement instanceof Statement.Change;
+    return statement instanceof Statement.Read
+        || statement instanceof Statement.Change
+        || statement instanceof Statement.Call;
   }
 
   boolean isData() {
@@ -97,6 +100,9 @@ final class Sql {
 
   /// Runs the statement, which ends when `reader` returns.
   <T> T run(Activation call, Function<StatementResult, T> reader) {
+    if (statement instanceof Statement.Call && !call.program.isVolatile()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error("CALL is not allowed in a non-volatile function");
+    }
     if (isData()) {
       return call.run(planFor(call).statement(), Arrays.asList(call.values.clone()), reader);
     }
@@ -106,6 +112,27 @@ final class Sql {
       throw SqlError.unsupported("a variable in the query of a utility statement", "use EXECUTE");
     }
     return reader.apply(runUtility(text, call));
+  }
+
+  List<Field> fields(Activation call) {
+    return planFor(call).statement().fields();
+  }
+
+  /// Returns the variables that receive the outputs of CALL.
+  List<Target> outputs(Activation call) {
+    return planFor(call).statement().outputArguments().stream()
+        .map(
+            argument ->
+                argument.orElse(null) instanceof Expr.Name name
+                    ? Optional.of(Target.of(name.parts(), names))
+                    : Optional.<Target>empty())
+        .map(
+            target ->
+                target.orElseThrow(
+                    () ->
+                        SqlState.SYNTAX_ERROR.error(
+                            "the argument for an output parameter of a procedure is not writable")))
+        .toList();
   }
 
   static StatementResult runUtility(String text, Activation call) {

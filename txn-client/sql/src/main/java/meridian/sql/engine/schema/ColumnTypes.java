@@ -3,11 +3,13 @@ package meridian.sql.engine.schema;
 import static meridian.sql.engine.types.TextType.BPCHAR;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.engine.functions.Types;
 import meridian.sql.engine.types.ArrayType;
@@ -15,6 +17,7 @@ import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SqlError;
@@ -34,6 +37,7 @@ public final class ColumnTypes {
   private static final int LENGTH_MAX = 10_485_760;
   private static final int FRACTION_DIGITS_MAX = 6;
   private static final int REAL_BITS = 24;
+  private static final String ROW = "ROW(";
 
   private ColumnTypes() {}
 
@@ -51,6 +55,9 @@ public final class ColumnTypes {
   }
 
   private static Field element(String encoding, String declared) {
+    if (encoding.startsWith(ROW)) {
+      return composite(encoding.substring(ROW.length(), encoding.length() - 1), declared);
+    }
     Matcher size = SIZE.matcher(encoding);
     Optional<Integer> precision =
         size.find() ? Optional.of(Integer.valueOf(size.group(1))) : Optional.empty();
@@ -80,6 +87,20 @@ public final class ColumnTypes {
           time("timestamptz", precision.orElse(FRACTION_DIGITS_MAX), declared);
       default -> named(encoding);
     };
+  }
+
+  /// Splits the encodings of the attributes at the commas outside all parentheses.
+  private static Field composite(String list, String declared) {
+    var fields = new ArrayList<Field>();
+    for (int start = 0, end = 0, depth = 0; !list.isEmpty() && end <= list.length(); end++) {
+      char next = end < list.length() ? list.charAt(end) : ',';
+      depth += next == '(' ? 1 : next == ')' ? -1 : 0;
+      if (next == ',' && depth == 0) {
+        fields.add(of(list.substring(start, end).strip(), declared));
+        start = end + 1;
+      }
+    }
+    return new Field("", RecordType.of(fields));
   }
 
   private static Field text(Optional<Integer> length, String declared) {
@@ -126,6 +147,11 @@ public final class ColumnTypes {
     }
     if (type instanceof ArrayType array && array.element().category() != Category.ARRAY) {
       return encoding(array.element(), modifier) + " ARRAY";
+    }
+    if (type instanceof RecordType record && Oids.isOfUserType(type.oid())) {
+      return record.fields().orElseThrow().stream()
+          .map(field -> encoding(field.type(), field.modifier()))
+          .collect(Collectors.joining(", ", ROW, ")"));
     }
     if (type instanceof EnumType) {
       return "CHARACTER VARYING";
@@ -180,6 +206,7 @@ public final class ColumnTypes {
         switch (type) {
           case ArrayType _ -> "array";
           case EnumType _ -> "enum";
+          case RecordType _ -> "record";
           default -> type.name().replace("varchar", "text").replace("cidr", "inet");
         };
     return family + "_ops";

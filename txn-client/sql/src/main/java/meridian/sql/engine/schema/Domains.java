@@ -18,7 +18,7 @@ public final class Domains {
   private Domains() {}
 
   static Type<?> bind(BoundCatalog catalog, Definition.Domain domain) {
-    Field base = base(domain);
+    Field base = base(catalog, domain);
     int oid = Oids.ofType(domain);
     List<DomainType.Check> checks =
         domain.checks().stream()
@@ -35,6 +35,13 @@ public final class Domains {
         checks);
   }
 
+  public static Field base(BoundCatalog catalog, Definition.Domain domain) {
+    return domain.types().isEmpty()
+        ? base(domain)
+        : new Field("", catalog.typeOfText(domain.source()));
+  }
+
+  /// Returns the base type of a domain, which must be built in.
   public static Field base(Definition.Domain domain) {
     return ColumnTypes.of(domain.type(), domain.source());
   }
@@ -53,7 +60,7 @@ public final class Domains {
         throw BoundCatalog.untranslated("the domain " + domain.name(), "use another domain");
       };
     }
-    Field base = base(domain);
+    Field base = base(catalog, domain);
     Binder binder = catalog.storedBinder();
     Scalar condition =
         binder.assigned(

@@ -1,6 +1,5 @@
 package meridian.sql.engine.schema;
 
-import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -21,6 +20,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.types.SqlState;
 
@@ -171,7 +171,8 @@ public final class Names {
   /// same parameters.
   public List<Definition.Routine> functions(List<String> name) {
     var byTypes = new LinkedHashMap<List<String>, Definition.Routine>();
-    candidates(name, false).flatMap(one -> functions(one).stream())
+    candidates(name, false)
+        .flatMap(one -> functions(one).stream())
         .forEach(one -> byTypes.putIfAbsent(one.source().types(), one));
     return List.copyOf(byTypes.values());
   }
@@ -192,20 +193,27 @@ public final class Names {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "cross-database references are not implemented: %s", String.join(".", name));
     }
-    return name.size() < 2 ? name : List.of(Temporary.resolved(name.get(name.size() - 2)), name.getLast());
+    return name.size() < 2
+        ? name
+        : List.of(Temporary.resolved(name.get(name.size() - 2)), name.getLast());
   }
 
-  /// Whether the temporary schema exists, and precedes the search path because that does not name it.
+  /// Whether the temporary schema exists, and precedes the search path because that does not name
+  /// it.
   public boolean searchesTemporaryFirst() {
     return schemas.contains(Temporary.SCHEMA) && !searchPath.contains(Temporary.SCHEMA);
   }
 
   /// @param mayBeTemporary false for a function, which is found there only by a qualified name
-private Stream<QualifiedName> candidates(List<String> written, boolean mayBeTemporary) {
+  private Stream<QualifiedName> candidates(List<String> written, boolean mayBeTemporary) {
     List<String> name = local(written);
-    Stream<String> path = !mayBeTemporary ? searchPath.stream().filter(schema -> !schema.equals(Temporary.SCHEMA))
-  : searchesTemporaryFirst() ? Stream.concat(Stream.of(Temporary.SCHEMA), searchPath.stream()) : searchPath.stream();
-return (name.size() == 2 ? Stream.of(name.getFirst()) : path)
+    Stream<String> path =
+        !mayBeTemporary
+            ? searchPath.stream().filter(schema -> !schema.equals(Temporary.SCHEMA))
+            : searchesTemporaryFirst()
+                ? Stream.concat(Stream.of(Temporary.SCHEMA), searchPath.stream())
+                : searchPath.stream();
+    return (name.size() == 2 ? Stream.of(name.getFirst()) : path)
         .map(schema -> new QualifiedName(schema, name.getLast()));
   }
 }

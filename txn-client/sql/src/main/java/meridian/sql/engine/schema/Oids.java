@@ -1,10 +1,10 @@
 package meridian.sql.engine.schema;
 
-import meridian.sql.catalog.Temporary;
 import java.util.Optional;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Temporary;
 
 /// The numbers by which PostgreSQL's catalogs identify a user's objects. Each definition has a
 /// block of them, for itself and for its parts.
@@ -18,13 +18,16 @@ public final class Oids {
   /// The first block of the temporary definitions.
   private static final int TEMPORARY_BLOCK = 2_000_000;
 
-private Oids() {}
+  private Oids() {}
 
   public static int of(Definition definition) {
     long number = definition.number();
     DatabaseId database = DatabaseId.of(number);
-long block = Temporary.has(number) ? TEMPORARY_BLOCK + number - Temporary.first(database) : number - database.base();
-return (int) (FIRST + block * PER_DEFINITION);
+    long block =
+        Temporary.has(number)
+            ? TEMPORARY_BLOCK + number - Temporary.first(database)
+            : number - database.base();
+    return (int) (FIRST + block * PER_DEFINITION);
   }
 
   /// Returns the oid of an enum, a domain or a relation's row type. That of its array is one more.
@@ -32,11 +35,22 @@ return (int) (FIRST + block * PER_DEFINITION);
     return of(definition) + (definition instanceof Definition.UserType ? 0 : ROW_TYPE);
   }
 
+  /// Whether an oid is that of a type which CREATE TYPE or DOMAIN has made.
+  static boolean isOfUserType(int oid) {
+    return oid >= FIRST && (oid - FIRST) % PER_DEFINITION == 0;
+  }
+
   /// Returns the definition whose block has an oid.
   public static Optional<Definition> owner(Catalog stored, int oid) {
     long offset = Integer.toUnsignedLong(oid) - FIRST;
     long block = offset / PER_DEFINITION;
-return offset < 0 ? Optional.empty() : Optional.ofNullable(stored.definitions().get(stored.database().base() + block))
-  .or(() -> Optional.ofNullable(Temporary.in(stored).get(Temporary.first(stored.database()) + block - TEMPORARY_BLOCK)));
+    return offset < 0
+        ? Optional.empty()
+        : Optional.ofNullable(stored.definitions().get(stored.database().base() + block))
+            .or(
+                () ->
+                    Optional.ofNullable(
+                        Temporary.in(stored)
+                            .get(Temporary.first(stored.database()) + block - TEMPORARY_BLOCK)));
   }
 }

@@ -68,7 +68,9 @@ final class Block {
     this.disabledKeys = disabledKeys;
     this.environment = environment;
     this.isRetry = isRetry;
-    this.state = new TransactionState(environment.statementTime, environment.catalogs.confirmed(), environment.temporary);
+    this.state =
+        new TransactionState(
+            environment.statementTime, environment.catalogs.confirmed(), environment.temporary);
     this.restoreSession = sessionSavepoint();
     environment.settings.beginTransaction();
     state.deferred.suspendFor(disabledKeys::contains);
@@ -178,7 +180,11 @@ final class Block {
   /// Begins again at the store if it has neither read nor written, so that a wait does not count
   /// towards its lifetime.
   void restartIfUnused() {
-    if (open != null && !hasSharedSnapshot && savepoints.isEmpty() && state.temporary.isEmpty() && open.approximateSize() == 0) {
+    if (open != null
+        && !hasSharedSnapshot
+        && savepoints.isEmpty()
+        && state.temporary.isEmpty()
+        && open.approximateSize() == 0) {
       leaveStore();
     }
   }
@@ -358,7 +364,7 @@ final class Block {
     } finally {
       restoreSession = sessionSavepoint();
       state.catalog = environment.catalogs.confirmed();
-state.temporary.restore(environment.temporary);
+      state.temporary.restore(environment.temporary);
       named.forEach(one -> setSavepoint(one.name(), one.undoOthers()));
     }
   }

@@ -1,6 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.catalog.Definition;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -11,6 +10,7 @@ import meridian.client.ReadTransaction;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogIndex;
 import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.MissingDefinitions;
 import meridian.sql.engine.define.SessionCatalog;
@@ -36,9 +36,10 @@ final class Catalogs {
   private static final int CHANGES_PER_NARROWING = 32;
 
   /// A function can have a search path of its own, so a statement may alternate between several.
-private static final int PATHS_MAX = 8;
+  private static final int PATHS_MAX = 8;
 
-private record Bound(Catalog stored, Map<Long, Definition> temporary, Map<String, Schemas> byPath) {}
+  private record Bound(
+      Catalog stored, Map<Long, Definition> temporary, Map<String, Schemas> byPath) {}
 
   private final Environment environment;
   private final Database kv;
@@ -200,15 +201,23 @@ private record Bound(Catalog stored, Map<Long, Definition> temporary, Map<String
   /// Returns the same instance for as long as the catalog and the path stay the same.
   @SuppressWarnings("ReferenceEquality") // Two uncommitted catalogs can have one version.
   Schemas schemas(Catalog stored, Map<Long, Definition> temporary, String searchPath) {
-  if (bound == null || bound.stored() != stored || bound.temporary() != temporary || bound.byPath().size() > PATHS_MAX) {
-    bound = new Bound(stored, temporary, new HashMap<>());
-  }
-  Schemas known = bound.byPath().get(searchPath);
-  if (known == null) {
-    known = SessionCatalog.of(stored, temporary, environment.schemasOf(searchPath), name -> name.equals(environment.databaseName()));
-    bound.byPath().put(searchPath, known);
-  }
-  return known;
+    if (bound == null
+        || bound.stored() != stored
+        || bound.temporary() != temporary
+        || bound.byPath().size() > PATHS_MAX) {
+      bound = new Bound(stored, temporary, new HashMap<>());
+    }
+    Schemas known = bound.byPath().get(searchPath);
+    if (known == null) {
+      known =
+          SessionCatalog.of(
+              stored,
+              temporary,
+              environment.schemasOf(searchPath),
+              name -> name.equals(environment.databaseName()));
+      bound.byPath().put(searchPath, known);
+    }
+    return known;
   }
 
   /// Makes all statements plan again.

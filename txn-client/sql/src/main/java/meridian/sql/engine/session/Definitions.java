@@ -66,7 +66,9 @@ record Definitions(Environment environment, Utilities.Host host) implements Defi
     return environment.kv.<T>reading(
         then.reads(),
         tx -> {
-          var state = new TransactionState(host.portal().time, environment.catalogs.confirmed(), environment.temporary);
+          var state =
+              new TransactionState(
+                  host.portal().time, environment.catalogs.confirmed(), environment.temporary);
           return new StatementRunner(environment, state, tx, Optional.empty(), Optional.empty())
               .run(host.portal(), true, work::apply);
         });

@@ -1,6 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.catalog.Temporary;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +32,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.Tablespaces;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.Listener;
 import meridian.sql.coordination.SharedSequences;
@@ -59,10 +59,10 @@ final class Environment {
   final SharedSequences sequences;
   final AdvisoryLocks locks;
   final Listener listener;
-private final TemporaryMemory temporaryMemory = new TemporaryMemory();
+  private final TemporaryMemory temporaryMemory = new TemporaryMemory();
 
-/// The temporary objects as the last transaction has left them.
-final Temporaries temporary = new Temporaries(temporaryMemory);
+  /// The temporary objects as the last transaction has left them.
+  final Temporaries temporary = new Temporaries(temporaryMemory);
 
   /// What the servers have reported about each user's rights during the present statement.
   final Map<String, UserRights> rights = new HashMap<>();
@@ -314,17 +314,17 @@ final Temporaries temporary = new Temporaries(temporaryMemory);
   void endTransaction() {
     settings.endTransaction();
     listener.endTransaction();
-if (!temporary.isEmpty()) {
-  temporary.endTransaction(catalogs.cached());
-}
-temporaryMemory.shrinkTo(temporary.rows.bytes());
+    if (!temporary.isEmpty()) {
+      temporary.endTransaction(catalogs.cached());
+    }
+    temporaryMemory.shrinkTo(temporary.rows.bytes());
     locks.keepTransactionHolds(0);
   }
 
   /// Does its part of DISCARD ALL.
   void discard() {
     settings.resetAll();
-temporary.discard(catalogs.cached());
+    temporary.discard(catalogs.cached());
     drawn.clear();
     listener.unlisten(Optional.empty());
     locks.unlockAll();
@@ -332,7 +332,7 @@ temporary.discard(catalogs.cached());
 
   void close() {
     temporaryMemory.shrinkTo(0);
-listener.close();
+    listener.close();
     locks.close();
   }
 
@@ -363,8 +363,8 @@ listener.close();
   /// Takes over what a transaction has learned or changed, once it has committed.
   void committed(TransactionState transaction) {
     temporary.restore(transaction.temporary);
-temporary.counters.putAll(transaction.counters.tailMap(Temporary.first(options.database())));
-transaction.counters.keySet().forEach(sequences::discard);
+    temporary.counters.putAll(transaction.counters.tailMap(Temporary.first(options.database())));
+    transaction.counters.keySet().forEach(sequences::discard);
     transaction.drops.forEach(sequences::discard);
     catalogs.adopt(transaction.catalog);
     if (transaction.hasDefined) {

@@ -1,6 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -25,6 +24,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.schema.Names;
@@ -173,9 +173,10 @@ record Grants(Database kv, Planning context) {
           "\"%s\" is not a %s", name.getLast(), isSequence ? "sequence" : "table");
     }
     if (Temporary.has(found.name())) {
-  throw SqlError.unsupported("a privilege on a temporary object", "only its session can use it");
-}
-List<Key> prefixes = prefixes(found.definition());
+      throw SqlError.unsupported(
+          "a privilege on a temporary object", "only its session can use it");
+    }
+    List<Key> prefixes = prefixes(found.definition());
     if (prefixes.isEmpty()) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "%s has no privileges of its own: name the tables that it reads", name.getLast());
@@ -221,7 +222,7 @@ List<Key> prefixes = prefixes(found.definition());
   /// because inserting or importing rows writes those keys.
   static List<Key> prefixes(Definition.Named named) {
     return switch (named) {
-case Definition.Named _ when Temporary.has(named.number()) -> List.of();
+      case Definition.Named _ when Temporary.has(named.number()) -> List.of();
       case TableDefinition table ->
           SqlKeyLayout.grantPrefixes(table.number(), table.columnSequences());
       case Definition.Sequence sequence -> List.of(SqlKeyLayout.counter(sequence.number()));

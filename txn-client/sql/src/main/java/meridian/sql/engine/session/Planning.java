@@ -36,7 +36,9 @@ class Planning implements StorageContext, SessionFacts {
   @Override
   public Schemas catalog() {
     return environment.catalogs.schemas(
-        state.catalog, state.temporary.definitions(), environment.settings.get(Setting.SEARCH_PATH));
+        state.catalog,
+        state.temporary.definitions(),
+        environment.settings.get(Setting.SEARCH_PATH));
   }
 
   @Override

@@ -24,7 +24,7 @@ final class RequestParser {
       Token.words(
           """
           ( SELECT WITH VALUES TABLE INSERT UPDATE DELETE MERGE CREATE ALTER DROP TRUNCATE COMMENT
-          REFRESH GRANT REVOKE ANALYZE ANALYSE REINDEX CHECK EXPLAIN""");
+          REFRESH GRANT REVOKE ANALYZE ANALYSE REINDEX CHECK EXPLAIN CALL""");
   private static final Set<String> MISSING_VERBS =
       Token.words("CHECKPOINT CLUSTER LOAD IMPORT REASSIGN SECURITY");
 
@@ -87,7 +87,7 @@ final class RequestParser {
       case "NOTIFY" -> SessionCommands.Notify.parse(in);
       case "LOCK" -> SessionCommands.Lock.parse(in);
       case "VACUUM" -> SessionCommands.Vacuum.parse(in);
-      case "CALL" -> throw SqlError.unsupported("CALL", "call a function with SELECT");
+
       case "PREPARE" -> prepare();
       case "EXECUTE" ->
           new Request.Execute(name(), optionalList(() -> StatementParser.expression(in)));
@@ -122,6 +122,7 @@ final class RequestParser {
     in.seek(to);
     if (parsed.statement() instanceof Statement.Read
         || parsed.statement() instanceof Statement.Change
+        || parsed.statement() instanceof Statement.Call
         || parsed.statement() instanceof Statement.Explain) {
       return new Request.Data(parsed);
     }
@@ -133,7 +134,8 @@ final class RequestParser {
 
   private Request.Data data(int to) {
     int at = in.offset();
-    if (shared(in.index(), to) instanceof Request.Data data) {
+    if (shared(in.index(), to) instanceof Request.Data data
+        && !(data.parsed().statement() instanceof Statement.Call)) {
       return data;
     }
     throw SqlState.SYNTAX_ERROR.error("syntax error: expected a query or a change").at(at);

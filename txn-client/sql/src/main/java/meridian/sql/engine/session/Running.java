@@ -1,10 +1,8 @@
 package meridian.sql.engine.session;
 
-import java.util.Map;
-import meridian.sql.catalog.Temporary;
-import meridian.sql.engine.define.TemporaryDefinitions;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,10 +13,12 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.bind.Variables;
+import meridian.sql.engine.define.TemporaryDefinitions;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.routine.Routine;
 import meridian.sql.engine.table.Storage;
@@ -27,6 +27,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.engine.upgrade.FormatGate;
 import meridian.sql.engine.upgrade.UpgradeReport;
+import meridian.sql.syntax.SettingClause;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +137,16 @@ final class Running extends Planning implements Definer.Step {
   }
 
   @Override
+  public void withSettings(List<SettingClause> assignments, Runnable work) {
+    Runnable restore = environment.settings.override(assignments);
+    try {
+      work.run();
+    } finally {
+      restore.run();
+    }
+  }
+
+  @Override
   public void notice(String severity, SqlError message) {
     environment.notice(severity, message);
   }
@@ -158,9 +169,9 @@ final class Running extends Planning implements Definer.Step {
       state.catalog = environment.catalogs.read(tx);
     }
     Map<Long, Definition> temporary = state.temporary.definitions();
-T result = work.apply(nested());
-state.temporary.sweep(temporary);
-return result;
+    T result = work.apply(nested());
+    state.temporary.sweep(temporary);
+    return result;
   }
 
   @Override
@@ -216,7 +227,9 @@ return result;
   /// The transaction reads the stored counter, and so conflicts with any later reservation.
   @Override
   public long taken(Definition.Sequence sequence) {
-    Long own = state.counters.getOrDefault(sequence.number(), state.temporary.counters.get(sequence.number()));
+    Long own =
+        state.counters.getOrDefault(
+            sequence.number(), state.temporary.counters.get(sequence.number()));
     return own != null
         ? own
         : transaction()

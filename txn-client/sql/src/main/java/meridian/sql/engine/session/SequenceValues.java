@@ -1,8 +1,7 @@
 package meridian.sql.engine.session;
 
-import java.util.Map;
-import meridian.sql.catalog.Temporary;
 import java.math.BigInteger;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,6 +13,7 @@ import meridian.client.UnknownOutcomeException;
 import meridian.model.Value;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.coordination.SharedSequences;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.types.Sequences;
@@ -65,9 +65,9 @@ record SequenceValues(
   }
 
   private long reserve(Definition.Sequence sequence) {
-if (Temporary.has(sequence.number())) {
-  return transaction.temporary.counters.merge(sequence.number(), 1L, Long::sum);
-}
+    if (Temporary.has(sequence.number())) {
+      return transaction.temporary.counters.merge(sequence.number(), 1L, Long::sum);
+    }
     double all = ((double) sequence.most() - sequence.least()) / Math.abs((double) sequence.step());
     long blockMax = (long) Math.max(1, all / BLOCKS_MIN);
     return transaction
@@ -93,8 +93,7 @@ if (Temporary.has(sequence.number())) {
 
   @Override
   public long last() {
-    if (drawn.isEmpty()
-        || find(drawn.lastEntry().getKey()).isEmpty()) {
+    if (drawn.isEmpty() || find(drawn.lastEntry().getKey()).isEmpty()) {
       throw notDrawn("lastval");
     }
     return drawn.lastEntry().getValue();
@@ -117,7 +116,7 @@ if (Temporary.has(sequence.number())) {
           "use ALTER SEQUENCE ... RESTART");
     }
     if (transaction.counters.replace(number, taken.longValue()) == null
-    && transaction.temporary.counters.replace(number, taken.longValue()) == null) {
+        && transaction.temporary.counters.replace(number, taken.longValue()) == null) {
       transaction.hasActedOutside = true;
       outside(() -> kv.put(SqlKeyLayout.counter(number), Value.number(taken.longValue())));
       shared.discard(number);
@@ -143,9 +142,9 @@ if (Temporary.has(sequence.number())) {
 
   /// A transaction that validated this read would conflict with every reservation.
   private long stored(long number) {
-if (Temporary.has(number)) {
-  return transaction.temporary.counters.getOrDefault(number, 0L);
-}
+    if (Temporary.has(number)) {
+      return transaction.temporary.counters.getOrDefault(number, 0L);
+    }
     Optional<Value> counter =
         storage.isSnapshot()
             ? storage.counter(number)
@@ -171,12 +170,18 @@ if (Temporary.has(number)) {
   }
 
   private Definition.Sequence definition(long number) {
-    return find(number).orElseThrow(() -> SqlState.UNDEFINED_TABLE.error("the sequence has been dropped"));
+    return find(number)
+        .orElseThrow(() -> SqlState.UNDEFINED_TABLE.error("the sequence has been dropped"));
   }
 
   private Optional<Definition.Sequence> find(long number) {
-    Map<Long, Definition> all = Temporary.has(number) ? transaction.temporary.definitions() : transaction.catalog.definitions();
-    return all.get(number) instanceof Definition.Sequence sequence ? Optional.of(sequence) : Optional.empty();
+    Map<Long, Definition> all =
+        Temporary.has(number)
+            ? transaction.temporary.definitions()
+            : transaction.catalog.definitions();
+    return all.get(number) instanceof Definition.Sequence sequence
+        ? Optional.of(sequence)
+        : Optional.empty();
   }
 
   private static boolean isWithin(Definition.Sequence sequence, long value) {

@@ -1,6 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.catalog.Temporary;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +13,9 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.StoredSetting;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.Notification;
 import meridian.sql.engine.schema.Oids;
@@ -147,9 +148,9 @@ final class Services implements SessionServices {
       return right == Right.READ; // It is a system table.
     }
     if (Temporary.has(object.get().number())) {
-  return user.equals(context.user());
-}
-UserRights rights = rights(user, catalog);
+      return user.equals(context.user());
+    }
+    UserRights rights = rights(user, catalog);
     return switch (right) {
       case READ, CONNECT -> rights.mayRead(object.get());
       case WRITE -> rights.mayWrite(object.get());
@@ -172,5 +173,20 @@ UserRights rights = rights(user, catalog);
             known != null && known.isOf(catalog)
                 ? known
                 : new UserRights(environment.kv, catalog, user));
+  }
+
+  @Override
+  public List<DefaultSetting> defaultSettings() {
+    return writer()
+        .map(StoredSetting::all)
+        .orElseGet(() -> new DefaultSettings(environment).read(StoredSetting::all))
+        .stream()
+        .map(
+            one ->
+                new DefaultSetting(
+                    one.database().map(DatabaseId::number),
+                    one.role(),
+                    one.name() + "=" + one.value()))
+        .toList();
   }
 }

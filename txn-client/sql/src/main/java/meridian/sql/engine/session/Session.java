@@ -79,7 +79,8 @@ public final class Session implements AutoCloseable {
 
   /// Applies the parameters of a startup message, as the values that RESET returns to.
   ///
-  /// @param defaults the owner's values of settings, which the parameters can override
+  /// @param defaults the owner's values of settings, which ALTER DATABASE, ALTER ROLE and the
+  ///   parameters can override
   public void configure(Map<String, String> defaults, Map<String, String> parameters) {
     guarded(
         () -> {
@@ -87,6 +88,7 @@ public final class Session implements AutoCloseable {
               (name, value) ->
                   environment.settings.setDefault(
                       Setting.of(Ascii.toLowerCase(name)).orElseThrow(), value));
+          new DefaultSettings(environment).load();
           environment.settings.configure(parameters);
         });
   }

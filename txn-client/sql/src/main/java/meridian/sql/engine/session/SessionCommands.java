@@ -43,16 +43,19 @@ final class SessionCommands {
       case "ALL" -> new Request.DiscardAll();
       case "PLANS" -> new Simple("DISCARD PLANS", session -> session.catalogs.discardPlans());
       case "SEQUENCES" -> new Simple("DISCARD SEQUENCES", session -> session.drawn.clear());
-      default -> new DiscardTemporary(); }; }
+      default -> new DiscardTemporary();
+    };
+  }
 
   private record DiscardTemporary() implements Request.Action {
     @Override
     public StatementResult run(Utilities.Host host) {
-      return host.run(running -> {
-        running.state.temporary.discard(running.state.catalog);
-        running.state.deferred.requireIntact(running.catalog());
-        return StatementResult.of("DISCARD TEMP");
-      });
+      return host.run(
+          running -> {
+            running.state.temporary.discard(running.state.catalog);
+            running.state.deferred.requireIntact(running.catalog());
+            return StatementResult.of("DISCARD TEMP");
+          });
     }
   }
 
@@ -127,7 +130,9 @@ final class SessionCommands {
           environment.kv.<Catalog>reading(
               ReadOptions.at(block.snapshot()),
               tx -> environment.catalogs.current(tx, block.state.catalog));
-      var context = new Planning(environment, new TransactionState(block.state.time, then, block.state.temporary));
+      var context =
+          new Planning(
+              environment, new TransactionState(block.state.time, then, block.state.temporary));
       tables.forEach(name -> Relations.require(name, context));
       return StatementResult.of("LOCK TABLE");
     }

@@ -5,7 +5,9 @@ import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -15,6 +17,7 @@ import meridian.sql.copy.ClientEncoding;
 import meridian.sql.engine.time.Zones;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SettingClause;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -66,8 +69,7 @@ final class Settings {
     Map<String, String> given = options(startup.getOrDefault("options", ""));
     given.putAll(startup);
     given.keySet().removeAll(Set.of("user", "database", "options"));
-    given.forEach(
-        (name, value) -> defaults = with(defaults, Ascii.toLowerCase(name), checked(name, value)));
+    given.forEach(this::setDefault);
   }
 
   private static Map<String, String> options(String text) {
@@ -177,7 +179,33 @@ final class Settings {
     local = changed;
   }
 
-  private String checked(String name, String value) {
+  /// Applies the SET clauses of a function, and returns the action that ends them. As in
+  /// PostgreSQL, a plain SET within the function outlasts it.
+  Runnable override(List<SettingClause> assignments) {
+    Values before = values();
+    try {
+      assignments.forEach(one -> set(one.name(), one.value().orElseThrow(), true));
+    } catch (SqlError invalid) {
+      restore(before);
+      throw invalid;
+    }
+    return () -> {
+      var restored = new HashMap<>(local);
+      assignments.stream()
+          .map(one -> Ascii.toLowerCase(one.name()))
+          .filter(key -> Objects.equals(ofSession.get(key), before.ofSession().get(key)))
+          .forEach(key -> restored.compute(key, (_, _) -> before.local().get(key)));
+      local = restored;
+    };
+  }
+
+  /// Sets the value that RESET returns to.
+  void setDefault(String name, String value) {
+    defaults = with(defaults, Ascii.toLowerCase(name), checked(name, value));
+  }
+
+  /// Returns a value in its normal form, unless the setting cannot have it.
+  String checked(String name, String value) {
     String key = Ascii.toLowerCase(name);
     Optional<Setting> known = Setting.of(key);
     if (known.isEmpty()) {

@@ -51,7 +51,9 @@ record StatementRunner(
                 tx,
                 writer,
                 locks,
-                state.deferred, state.temporary.rows, environment.home(state.catalog),
+                state.deferred,
+                state.temporary.rows,
+                environment.home(state.catalog),
                 portal.cost);
         var running = new Running(environment, state, storage, writer, portal);
         Runnable undo = running.savepoint();

@@ -1,7 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.syntax.SqlError;
-import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,10 +8,12 @@ import meridian.client.Snapshot;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.TableCheck;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 
 /// Runs CHECK TABLE on a current snapshot, without a transaction or its limits.
 record TableChecks(Environment environment, Portal portal) {
@@ -31,11 +31,13 @@ record TableChecks(Environment environment, Portal portal) {
               then.reads(), tx -> environment.catalogs.whole(tx, environment.catalogs.confirmed()));
       environment.catalogs.confirm(catalog);
       // The function of a CHECK constraint may read other tables.
-      Temporaries temporary = environment.block.get().map(open -> open.state.temporary).orElse(environment.temporary);
-var running =
+      Temporaries temporary =
+          environment.block.get().map(open -> open.state.temporary).orElse(environment.temporary);
+      var running =
           new Running(
               environment,
-              new TransactionState(portal.time, catalog, temporary), Storage.of(kv, then, temporary.rows, environment.home(catalog), portal.cost),
+              new TransactionState(portal.time, catalog, temporary),
+              Storage.of(kv, then, temporary.rows, environment.home(catalog), portal.cost),
               Optional.empty(),
               portal);
       var findings = new ArrayList<List<String>>();
@@ -55,9 +57,9 @@ var running =
   private static TableDefinition table(List<String> name, Planning context) {
     Names.Entry found = Relations.require(name, context);
     if (Temporary.has(found.name())) {
-  throw SqlError.unsupported("CHECK TABLE of a temporary table", "check only stored tables");
-}
-if (found.index().isEmpty() && found.definition() instanceof TableDefinition table) {
+      throw SqlError.unsupported("CHECK TABLE of a temporary table", "check only stored tables");
+    }
+    if (found.index().isEmpty() && found.definition() instanceof TableDefinition table) {
       return table;
     }
     throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a table", name.getLast());

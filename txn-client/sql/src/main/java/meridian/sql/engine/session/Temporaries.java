@@ -1,23 +1,25 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Definition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.define.TemporaryDefinitions;
 import meridian.sql.engine.table.TemporaryRows;
-import java.util.TreeMap;
 
-/// A session's [Temporary] objects. Each transaction changes a [#copy], which the session takes over
-/// once that has committed. They vanish with the session, so a crash leaves nothing to clean up.
+/// A session's [Temporary] objects. Each transaction changes a [#copy], which the session takes
+/// over once that has committed. They vanish with the session, so a crash leaves nothing to clean
+/// up.
 final class Temporaries {
   final TemporaryRows rows;
 
-  /// How many values of each sequence are used up. All copies share it, since no rollback undoes that.
+  /// How many values of each sequence are used up. All copies share it, since no rollback undoes
+  /// that.
   final Map<Long, Long> counters;
 
   /// It is replaced by each change, so that plans can depend on its identity.
@@ -59,13 +61,19 @@ final class Temporaries {
     }
   }
 
-  /// Deletes the keys of the tables and indexes that some earlier definitions had, and that are gone.
+  /// Deletes the keys of the tables and indexes that some earlier definitions had, and that are
+  /// gone.
   void sweep(Map<Long, Definition> earlier) {
     for (Definition one : earlier.values()) {
       if (one instanceof TableDefinition table) {
-        List<Integer> kept = definitions.get(table.number()) instanceof TableDefinition now ? now.indexNumbers() : List.of();
-        table.indexNumbers().stream().filter(index -> !kept.contains(index))
-            .flatMap(index -> table.keys().entries(index).stream()).forEach(rows::delete);
+        List<Integer> kept =
+            definitions.get(table.number()) instanceof TableDefinition now
+                ? now.indexNumbers()
+                : List.of();
+        table.indexNumbers().stream()
+            .filter(index -> !kept.contains(index))
+            .flatMap(index -> table.keys().entries(index).stream())
+            .forEach(rows::delete);
       }
     }
   }
@@ -78,16 +86,22 @@ final class Temporaries {
   /// Carries out ON COMMIT.
   void endTransaction(Catalog stored) {
     for (Definition one : definitions.values()) {
-      if (one instanceof TableDefinition table && table.contents() == TableDefinition.Contents.DELETED_ON_COMMIT) {
+      if (one instanceof TableDefinition table
+          && table.contents() == TableDefinition.Contents.DELETED_ON_COMMIT) {
         table.keys().all().forEach(rows::delete);
       }
     }
-    drop(stored, one -> one instanceof TableDefinition table && table.contents() == TableDefinition.Contents.DROPPED_ON_COMMIT);
+    drop(
+        stored,
+        one ->
+            one instanceof TableDefinition table
+                && table.contents() == TableDefinition.Contents.DROPPED_ON_COMMIT);
   }
 
   private void drop(Catalog stored, Predicate<Definition> isDropped) {
     Map<Long, Definition> before = definitions;
-    List<Long> numbers = before.values().stream().filter(isDropped).map(Definition::number).toList();
+    List<Long> numbers =
+        before.values().stream().filter(isDropped).map(Definition::number).toList();
     if (!numbers.isEmpty()) {
       define(TemporaryDefinitions.without(Temporary.with(stored, before), numbers));
       sweep(before);

@@ -20,7 +20,8 @@ final class TemporaryMemory {
     if (TAKEN.addAndGet(more) > BYTES_MAX) {
       TAKEN.addAndGet(-more);
       throw SqlState.OUT_OF_MEMORY.error(
-          "the temporary tables of this process would exceed %d MiB, an eighth of its heap: drop some, or use a permanent table", BYTES_MAX >> 20);
+          "the temporary tables of this process would exceed %d MiB, an eighth of its heap: drop some, or use a permanent table",
+          BYTES_MAX >> 20);
     }
     reserved += more;
   }

@@ -1,6 +1,5 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.catalog.Temporary;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,6 +12,7 @@ import meridian.client.Transaction;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.coordination.IdleSequenceDraws;
 import meridian.sql.engine.table.DeferredChecks;
 
@@ -26,7 +26,7 @@ final class TransactionState {
 
   final Temporaries temporary;
 
-boolean hasDefined;
+  boolean hasDefined;
 
   /// The numbers of the sequences that it has dropped, and of its records of keys to delete.
   final Set<Long> drops = new HashSet<>();
@@ -48,8 +48,8 @@ boolean hasDefined;
   private final List<Runnable> restartUndos = new ArrayList<>();
 
   /// @param temporary the objects of which it gets a copy
-TransactionState(Instant time, Catalog catalog, Temporaries temporary) {
-  this.temporary = temporary.copy();
+  TransactionState(Instant time, Catalog catalog, Temporaries temporary) {
+    this.temporary = temporary.copy();
     this.time = time;
     this.catalog = catalog;
   }
@@ -67,11 +67,13 @@ TransactionState(Instant time, Catalog catalog, Temporaries temporary) {
   /// Returns an action that undoes the later changes of this state.
   Runnable savepoint() {
     Catalog kept = catalog;
-Temporaries keptTemporary = temporary.copy();
+    Temporaries keptTemporary = temporary.copy();
     int restarts = restartUndos.size();
     Runnable restoreChecks = deferred.savepoint();
     return () -> {
-      catalog = kept; temporary.restore(keptTemporary); while (restartUndos.size() > restarts) {
+      catalog = kept;
+      temporary.restore(keptTemporary);
+      while (restartUndos.size() > restarts) {
         restartUndos.removeLast().run();
       }
       restoreChecks.run();
@@ -91,9 +93,9 @@ Temporaries keptTemporary = temporary.copy();
     counters.forEach(
         (sequence, taken) -> {
           if (Temporary.has(sequence)) {
-  return;
-}
-if (taken == 0) {
+            return;
+          }
+          if (taken == 0) {
             tx.delete(SqlKeyLayout.counter(sequence));
           } else if (catalog.definitions().containsKey(sequence)) {
             tx.put(SqlKeyLayout.counter(sequence), Value.number(taken));

@@ -200,7 +200,9 @@ final class Transactions {
             .orElseGet(
                 () ->
                     new TransactionState(
-                        environment.statementTime, environment.catalogs.confirmed(), environment.temporary)));
+                        environment.statementTime,
+                        environment.catalogs.confirmed(),
+                        environment.temporary)));
   }
 
   /// Binds something, and tries again if it has failed under definitions that were not current.
@@ -367,13 +369,10 @@ final class Transactions {
             snapshot.reads(), tx -> environment.catalogs.whole(tx, present.catalog));
     environment.catalogs.confirm(catalog);
     var state = new TransactionState(present.time, catalog, present.temporary);
-Storage storage = Storage.of(environment.kv, snapshot, state.temporary.rows, environment.home(catalog), portal.cost);
-    var running =
-        new Running(
-            environment,
-            state, storage,
-            Optional.empty(),
-            portal);
+    Storage storage =
+        Storage.of(
+            environment.kv, snapshot, state.temporary.rows, environment.home(catalog), portal.cost);
+    var running = new Running(environment, state, storage, Optional.empty(), portal);
     StatementResult result = environment.cancellation.interruptibly(() -> work.apply(running));
     portal.setResult(
         new StatementResult(

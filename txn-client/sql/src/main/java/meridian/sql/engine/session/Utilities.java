@@ -96,6 +96,8 @@ final class Utilities {
               fields(statement),
               new TableChecks(environment, host.portal()).run(names));
       case Control.OnDatabase onDatabase -> new DatabaseCommands(host).run(onDatabase);
+      case Control.SetDefault change ->
+          host.run(running -> new DefaultSettings(environment).change(change, running));
       case Control.Grant grant -> Grants.outsideTransaction(host).change(grant);
       case Control.VacuousGrant(boolean isRevoke) -> {
         environment.warn(

@@ -1,12 +1,12 @@
 package meridian.sql.engine.system;
 
-import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SystemObjects.Text;
@@ -97,7 +97,13 @@ final class Contents {
         .set("relnamespace", schema)
         .set("relname", name)
         .set("relkind", kind)
-.set("relpersistence", find("pg_namespace", schema).filter(one -> one.text("nspname").equals(Temporary.SCHEMA)).isPresent() ? "t" : "p");
+        .set(
+            "relpersistence",
+            find("pg_namespace", schema)
+                    .filter(one -> one.text("nspname").equals(Temporary.SCHEMA))
+                    .isPresent()
+                ? "t"
+                : "p");
   }
 
   /// The codes of a foreign key are blanks in any other constraint.

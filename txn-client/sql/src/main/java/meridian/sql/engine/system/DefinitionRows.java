@@ -29,9 +29,10 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     extension("pgcrypto", "1.3");
     extension("uuid-ossp", "1.1");
     all(Definition.EnumType.class).forEach(this::enumType);
-    all(Definition.Domain.class).forEach(this::domain);
+
     List<Definition.CompositeType> composites = all(Definition.CompositeType.class);
     composites.forEach(this::compositeType);
+    all(Definition.Domain.class).forEach(this::domain);
     composites.forEach(this::attributes);
     new RelationRows(this).addAll();
     new RoutineRows(this).addAll();
@@ -185,7 +186,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
   }
 
   private void domain(Definition.Domain domain) {
-    Field field = Domains.base(domain);
+    Field field = Domains.base(catalog, domain);
     Row base = rows.only("pg_type", "oid", field.type().oid());
     Row type =
         type(domain, base.text("typcategory"), "domain")
@@ -205,6 +206,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
             "typsend")) {
       type.set(property, base.get(property));
     }
+    addDependency(field.type(), type);
     arrayType(type);
     domain
         .initial()

@@ -2,13 +2,13 @@ package meridian.sql.engine.system;
 
 import static meridian.sql.engine.types.TextType.BPCHAR;
 
-import meridian.sql.catalog.Temporary;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Oids;
@@ -102,10 +102,12 @@ final class Descriptions implements SystemObjects {
       return function.map(row -> String.join(", ", names.parameterTypes(row)));
     }
     if (text == Text.RESULT) {
-      return function.map(
-          row ->
-              (row.get("proretset").equals(true) ? "SETOF " : "")
-                  + formatType(row.number("prorettype"), null));
+      return function
+          .filter(row -> !row.text("prokind").equals("p"))
+          .map(
+              row ->
+                  (row.get("proretset").equals(true) ? "SETOF " : "")
+                      + formatType(row.number("prorettype"), null));
     }
     if (function.isPresent()) {
       throw SqlError.unsupported(
@@ -182,8 +184,10 @@ final class Descriptions implements SystemObjects {
         includesImplicit && !catalog.names().searchPath().contains(SystemRelation.PG_CATALOG)
             ? Stream.of(SystemRelation.PG_CATALOG)
             : Stream.empty();
-    Stream<String> temporary = Stream.of(Temporary.SCHEMA).filter(_ -> includesImplicit && catalog.names().searchesTemporaryFirst());
-return Stream.concat(Stream.concat(temporary, implicit), catalog.names().searchPath().stream())
+    Stream<String> temporary =
+        Stream.of(Temporary.SCHEMA)
+            .filter(_ -> includesImplicit && catalog.names().searchesTemporaryFirst());
+    return Stream.concat(Stream.concat(temporary, implicit), catalog.names().searchPath().stream())
         .filter(schema -> SystemCatalog.isSystem(schema) || catalog.hasSchema(schema))
         .distinct()
         .toList();

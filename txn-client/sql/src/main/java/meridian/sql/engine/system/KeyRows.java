@@ -159,7 +159,8 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
             .set("indnatts", keys.size() + included.size())
             .set("indnkeyatts", keys.size())
             .set("indisunique", isUnique)
-            .set("indisprimary", table.shownKind(index) == IndexDefinition.Kind.PRIMARY).set("indimmediate", table.shownKind(index) == index.kind())
+            .set("indisprimary", table.shownKind(index) == IndexDefinition.Kind.PRIMARY)
+            .set("indimmediate", table.shownKind(index) == index.kind())
             .set("indnullsnotdistinct", index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL)
             .set("indisvalid", index.isFilled() && !SchemaChangeGuards.isGuard(name))
             .set(
@@ -251,9 +252,9 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .set("confupdtype", code(key.onUpdate()))
         .set("confdeltype", code(key.onDelete()))
         .set("confmatchtype", key.options().matchesFully() ? "f" : "s");
-if (!key.options().cleared().isEmpty()) {
-  row.set("confdelsetcols", numbers(table, key.options().cleared()));
-}
+    if (!key.options().cleared().isEmpty()) {
+      row.set("confdelsetcols", numbers(table, key.options().cleared()));
+    }
     rows().dependency(row, "n", "pg_class", Oids.of(parent));
     rows().dependency(row, "n", "pg_class", index);
   }

@@ -80,7 +80,8 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
               + " ("
               + columnList(table, key.places())
               + ")"
-              + included(table.index(key.index()).orElseThrow()) + key.attributes();
+              + included(table.index(key.index()).orElseThrow())
+              + key.attributes();
       case ForeignKey key -> foreignKey(key);
     };
   }
@@ -93,7 +94,10 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
             catalog.printer().name(parent),
             columnList(parent, key.parentPlaces()),
             (key.options().matchesFully() ? " MATCH FULL" : "") + clause("UPDATE", key.onUpdate()),
-clause("DELETE", key.onDelete()) + (key.options().cleared().isEmpty() ? "" : " (" + columnList(table, key.options().cleared()) + ")"),
+            clause("DELETE", key.onDelete())
+                + (key.options().cleared().isEmpty()
+                    ? ""
+                    : " (" + columnList(table, key.options().cleared()) + ")"),
             key.attributes());
   }
 

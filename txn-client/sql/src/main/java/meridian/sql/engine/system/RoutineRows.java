@@ -20,6 +20,7 @@ import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.SettingClause;
 import meridian.sql.syntax.TriggerSource;
 
 /// Adds the user's functions and triggers to the system tables.
@@ -56,8 +57,14 @@ record RoutineRows(DefinitionRows definitions) {
             .set("procost", 100)
             .set("prorows", bound.body() instanceof Body.SetReturning ? 1_000 : 0)
             .set("proparallel", "u")
-            .set("pronargs", bound.parameters().size())
-            .set("proargtypes", bound.parameters().stream().map(Type::oid).toList())
+            .set("prokind", source.isProcedure() ? "p" : "f")
+            .set("prosecdef", source.traits().definer().isPresent())
+            .set("pronargs", source.types().size())
+            .set(
+                "proargtypes",
+                source.types().stream()
+                    .map(type -> definitions.catalog().typeOfText(type).oid())
+                    .toList())
             .set("prosrc", source.body());
     rows.dependency(row, "n", "pg_namespace", definitions.schemaOf(function));
 
@@ -80,6 +87,9 @@ record RoutineRows(DefinitionRows definitions) {
     if (all.stream().anyMatch(one -> !one.name().isEmpty())) {
       row.set("proargnames", all.stream().map(FunctionSource.Parameter::name).toList());
     }
+    if (!source.traits().settings().isEmpty()) {
+      row.set("proconfig", source.traits().settings().stream().map(SettingClause::entry).toList());
+    }
     if (!source.defaults().isEmpty()) {
       row.set("pronargdefaults", source.defaults().size())
           .set("proargdefaults", String.join(", ", source.defaults()));
@@ -94,7 +104,9 @@ record RoutineRows(DefinitionRows definitions) {
         Text.IDENTITY_ARGUMENTS,
         row.oid(),
         _ -> shown.mapParameters(one -> one.with(Optional.empty())).arguments());
-    rows.define(Text.RESULT, row.oid(), _ -> shown.result());
+    if (!source.isProcedure()) {
+      rows.define(Text.RESULT, row.oid(), _ -> shown.result());
+    }
   }
 
   private static String mode(FunctionSource.Parameter parameter) {

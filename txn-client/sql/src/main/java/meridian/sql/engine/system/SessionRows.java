@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,6 +35,7 @@ final class SessionRows {
         switch (table) {
           case "pg_roles" -> roles(SessionFacts.of(context).user());
           case "pg_database" -> databases(SessionServices.of(context).databases());
+          case "pg_db_role_setting" -> defaults(context);
           case "pg_settings" -> settings(SessionFacts.of(context).settings());
           case "pg_timezone_names" -> timeZones(context.transactionTime());
           case "pg_stat_activity" -> sessions(context);
@@ -63,12 +66,38 @@ final class SessionRows {
         .forEach(
             (name, number) ->
                 rows.add(
-                    new Row("pg_database")
-                        .set("datname", name)
-                        .set(
-                            "oid",
-                            number == 0 ? DEFAULT_DATABASE_OID : Oids.FIRST + number.intValue())));
+                    new Row("pg_database").set("datname", name).set("oid", databaseOid(number))));
     return rows;
+  }
+
+  private static int databaseOid(long number) {
+    return number == 0 ? DEFAULT_DATABASE_OID : Oids.FIRST + (int) number;
+  }
+
+  /// Lists only those for all roles and for the roles of `pg_roles`.
+  private static List<Row> defaults(Context context) {
+    var oids = new HashMap<>(Map.of("", 0));
+    roles(SessionFacts.of(context).user())
+        .forEach(role -> oids.putIfAbsent(role.text("rolname"), role.oid()));
+    var entries = new LinkedHashMap<List<Integer>, List<String>>();
+    for (SessionServices.DefaultSetting one : SessionServices.of(context).defaultSettings()) {
+      Integer role = oids.get(one.role());
+      if (role != null) {
+        entries
+            .computeIfAbsent(
+                List.of(one.database().map(SessionRows::databaseOid).orElse(0), role),
+                _ -> new ArrayList<>())
+            .add(one.entry());
+      }
+    }
+    return entries.entrySet().stream()
+        .map(
+            one ->
+                new Row("pg_db_role_setting")
+                    .set("setdatabase", one.getKey().getFirst())
+                    .set("setrole", one.getKey().getLast())
+                    .set("setconfig", one.getValue()))
+        .toList();
   }
 
   private static List<Row> sessions(Context context) {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.model.Key;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.engine.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a schema change read and complete the stored rows of a table, without firing its triggers.
@@ -83,11 +84,18 @@ public final class Backfill {
     KeyDoubt.checkAll(KeyDoubt.ofStored(table, constraint, rows), context);
   }
 
-public void checkForeignKey(ConstraintDefinition.ForeignKey definition, List<StoredRow> rows) {
+  public void checkDomains(List<Integer> places, List<StoredRow> rows) {
+    for (int position : table.description().positions(places)) {
+      Type<Object> type = table.description().columns().get(position).field().type().erased();
+      rows.forEach(row -> type.check(row.values()[position], context));
+    }
+  }
+
+  public void checkForeignKey(ConstraintDefinition.ForeignKey definition, List<StoredRow> rows) {
     if (definition.options().matchesFully()) {
-  checkKey(definition, rows);
-}
-var key = new ForeignKey(table, definition, context.catalog());
+      checkKey(definition, rows);
+    }
+    var key = new ForeignKey(table, definition, context.catalog());
     ForeignKey.checkAll(
         rows.stream()
             .flatMap(row -> key.afterChildChange(Optional.empty(), row.values()).stream())

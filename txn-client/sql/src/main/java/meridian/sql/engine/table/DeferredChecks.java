@@ -1,21 +1,21 @@
 package meridian.sql.engine.table;
 
-import java.util.stream.Collectors;
-import meridian.sql.catalog.ConstraintDefinition;
-import java.util.Map;
-import java.util.Objects;
-import meridian.sql.engine.tree.TableDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.SqlError;
 
-/// The checks of keys that a transaction has put off until its commit, and the modes that
-/// SET CONSTRAINTS has given them.
+/// The checks of keys that a transaction has put off until its commit, and the modes that SET
+/// CONSTRAINTS has given them.
 public final class DeferredChecks {
   /// The effect of one SET CONSTRAINTS.
   private record Mode(Predicate<String> selects, boolean defers) {}
@@ -25,10 +25,11 @@ public final class DeferredChecks {
   /// Checking replaces the list, so that a savepoint can keep the old one.
   private List<ForeignKey.Doubt> pending = new ArrayList<>();
 
-  /// The deferred keys that were violated at the end of their statements. It is replaced like that list.
-private List<KeyDoubt> violated = new ArrayList<>();
+  /// The deferred keys that were violated at the end of their statements. It is replaced like that
+  /// list.
+  private List<KeyDoubt> violated = new ArrayList<>();
 
-private LongPredicate isSuspended = _ -> false;
+  private LongPredicate isSuspended = _ -> false;
 
   /// Names the tables whose changes neither cascade nor are checked before the commit, as after
   /// DISABLE TRIGGER ALL.
@@ -45,20 +46,22 @@ private LongPredicate isSuspended = _ -> false;
   }
 
   public boolean defers(ForeignKey.Doubt doubt) {
-    return isSuspended(doubt) || defers(doubt.key().definition()); }
-
-/// Checks a doubt at the end of its statement, and keeps it if it holds and is deferred.
-public void settle(KeyDoubt doubt, StorageContext context) {
-  if (KeyDoubt.violated(List.of(doubt), context).isEmpty()) {
-    return;
+    return isSuspended(doubt) || defers(doubt.key().definition());
   }
-  if (!defers(doubt.constraint())) {
-    throw doubt.error(context);
-  }
-  violated.add(doubt);
-}
 
-private boolean defers(ConstraintDefinition key) { ConstraintTiming timing = key.timing();
+  /// Checks a doubt at the end of its statement, and keeps it if it holds and is deferred.
+  public void settle(KeyDoubt doubt, StorageContext context) {
+    if (KeyDoubt.violated(List.of(doubt), context).isEmpty()) {
+      return;
+    }
+    if (!defers(doubt.constraint())) {
+      throw doubt.error(context);
+    }
+    violated.add(doubt);
+  }
+
+  private boolean defers(ConstraintDefinition key) {
+    ConstraintTiming timing = key.timing();
     return timing.isDeferrable()
         && modes.reversed().stream()
             .filter(mode -> mode.selects().test(TableDescription.shownName(key.name())))
@@ -83,26 +86,35 @@ private boolean defers(ConstraintDefinition key) { ConstraintTiming timing = key
     var due = new ArrayList<ForeignKey.Doubt>();
     var later = new ArrayList<ForeignKey.Doubt>();
     under(context.catalog()).forEach(doubt -> (isFinal || !defers(doubt) ? due : later).add(doubt));
-    Map<Boolean, List<KeyDoubt>> byDue = violated.stream().collect(Collectors.partitioningBy(doubt -> isFinal || !defers(doubt.constraint())));
-KeyDoubt.checkAll(Objects.requireNonNull(byDue.get(true)), context);
-ForeignKey.checkAll(due, context.storage(), context);
+    Map<Boolean, List<KeyDoubt>> byDue =
+        violated.stream()
+            .collect(Collectors.partitioningBy(doubt -> isFinal || !defers(doubt.constraint())));
+    KeyDoubt.checkAll(Objects.requireNonNull(byDue.get(true)), context);
+    ForeignKey.checkAll(due, context.storage(), context);
     pending = later;
-violated = new ArrayList<>(Objects.requireNonNull(byDue.get(false)));
+    violated = new ArrayList<>(Objects.requireNonNull(byDue.get(false)));
   }
 
   /// Whether changes of a table have checks that wait for the commit.
   public boolean isPendingFor(long table) {
-    return pending.stream().anyMatch(doubt -> doubt.changedTable() == table && !isSuspended(doubt)) || violated.stream().anyMatch(doubt -> doubt.table() == table);
+    return pending.stream().anyMatch(doubt -> doubt.changedTable() == table && !isSuspended(doubt))
+        || violated.stream().anyMatch(doubt -> doubt.table() == table);
   }
 
   /// Refuses a schema change that would let a pending check escape.
   public void requireIntact(Schemas changed) {
     var _ = under(changed);
-for (KeyDoubt doubt : violated) {
-  if (changed.stored().table(doubt.table()).filter(table -> table.constraints().contains(doubt.constraint())).isEmpty()) {
-    throw SqlError.unsupported("changing a key while it has deferred checks", "run SET CONSTRAINTS ALL IMMEDIATE first");
-  }
-}
+    for (KeyDoubt doubt : violated) {
+      if (changed
+          .stored()
+          .table(doubt.table())
+          .filter(table -> table.constraints().contains(doubt.constraint()))
+          .isEmpty()) {
+        throw SqlError.unsupported(
+            "changing a key while it has deferred checks",
+            "run SET CONSTRAINTS ALL IMMEDIATE first");
+      }
+    }
   }
 
   private List<ForeignKey.Doubt> under(Schemas catalog) {
@@ -129,14 +141,14 @@ for (KeyDoubt doubt : violated) {
   public Runnable savepoint() {
     List<ForeignKey.Doubt> list = pending;
     int size = pending.size();
-List<KeyDoubt> keys = violated;
-int keyCount = violated.size();
+    List<KeyDoubt> keys = violated;
+    int keyCount = violated.size();
     int modeCount = modes.size();
     return () -> {
       pending = list;
       pending.subList(size, pending.size()).clear();
-violated = keys;
-violated.subList(keyCount, violated.size()).clear();
+      violated = keys;
+      violated.subList(keyCount, violated.size()).clear();
       modes.subList(modeCount, modes.size()).clear();
     };
   }

@@ -74,7 +74,7 @@ public final class ForeignKey {
     return cleared.isEmpty() ? childPositions() : child.description().positions(cleared);
   }
 
-/// A key that a change has put in doubt.
+  /// A key that a change has put in doubt.
   ///
   /// @param isOfParent whether it is the old key of a parent, rather than the new key of a child
   public record Doubt(ForeignKey key, List<Object> values, boolean isOfParent) {

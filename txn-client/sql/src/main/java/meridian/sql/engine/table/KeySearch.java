@@ -1,16 +1,16 @@
 package meridian.sql.engine.table;
 
-import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.util.Map;
-import meridian.sql.codec.TupleWriter;
-import meridian.model.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.client.Wanted;
+import meridian.model.Value;
+import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.types.Field;
 import org.jspecify.annotations.Nullable;
@@ -149,12 +149,22 @@ final class KeySearch {
 
   /// Returns for each key how many rows have it. Here NULL equals NULL.
   List<Long> count(List<List<@Nullable Object>> keys, Storage storage) {
-    List<Table.Range> ranges = keys.stream()
-        .map(key -> new Table.Range(Arrays.asList(KeyValueTable.pick(key.toArray(), order)), Optional.empty(), Optional.empty()))
-        .toList();
-    Map<Value, Long> counts = new TableReader(table, storage.latest(Storage.Purpose.CONTENTS), false)
-        .open(path, ranges, false).remaining().stream()
-        .collect(Collectors.groupingBy(row -> encoded(KeyValueTable.pick(row.values(), positions)), Collectors.counting()));
+    List<Table.Range> ranges =
+        keys.stream()
+            .map(
+                key ->
+                    new Table.Range(
+                        Arrays.asList(KeyValueTable.pick(key.toArray(), order)),
+                        Optional.empty(),
+                        Optional.empty()))
+            .toList();
+    Map<Value, Long> counts =
+        new TableReader(table, storage.latest(Storage.Purpose.CONTENTS), false)
+            .open(path, ranges, false).remaining().stream()
+                .collect(
+                    Collectors.groupingBy(
+                        row -> encoded(KeyValueTable.pick(row.values(), positions)),
+                        Collectors.counting()));
     return keys.stream().map(key -> counts.getOrDefault(encoded(key.toArray()), 0L)).toList();
   }
 
@@ -162,7 +172,7 @@ final class KeySearch {
     return Value.wrap(StoredIndex.append(new TupleWriter(), fields, key).toBytes());
   }
 
-/// Whether an index has all the searched columns first.
+  /// Whether an index has all the searched columns first.
   boolean isIndexed() {
     return order.size() == positions.size();
   }

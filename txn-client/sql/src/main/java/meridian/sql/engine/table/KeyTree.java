@@ -1,15 +1,15 @@
 package meridian.sql.engine.table;
 
-import java.util.zip.CRC32C;
 import java.util.ArrayList;
-import meridian.txn.Entry;
-import meridian.model.Key;
-import meridian.model.KeyRange;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.zip.CRC32C;
+import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Value;
+import meridian.txn.Entry;
+import org.jspecify.annotations.Nullable;
 
 /// An immutable sorted map of keys and values. A change shares all but one path with the original,
 /// so keeping an earlier version costs little.
@@ -22,7 +22,8 @@ final class KeyTree {
   private static final int OVERHEAD_BYTES = 128;
 
   /// @param bytes the memory of its subtree
-  private record Node(Key key, Value value, int priority, @Nullable Node left, @Nullable Node right, long bytes) {
+  private record Node(
+      Key key, Value value, int priority, @Nullable Node left, @Nullable Node right, long bytes) {
     Node with(@Nullable Node lower, @Nullable Node higher) {
       long own = OVERHEAD_BYTES + (long) key.size() + value.size();
       return new Node(key, value, priority, lower, higher, own + bytesOf(lower) + bytesOf(higher));
@@ -58,7 +59,8 @@ final class KeyTree {
     return found;
   }
 
-  private static void collect(@Nullable Node node, KeyRange range, int limit, boolean isReversed, List<Entry> found) {
+  private static void collect(
+      @Nullable Node node, KeyRange range, int limit, boolean isReversed, List<Entry> found) {
     if (node == null || found.size() == limit) {
       return;
     }
@@ -69,7 +71,12 @@ final class KeyTree {
       }
       collect(isReversed ? node.left : node.right, range, limit, isReversed, found);
     } else {
-      collect(node.key.compareTo(range.start()) < 0 ? node.right : node.left, range, limit, isReversed, found);
+      collect(
+          node.key.compareTo(range.start()) < 0 ? node.right : node.left,
+          range,
+          limit,
+          isReversed,
+          found);
     }
   }
 
@@ -78,23 +85,36 @@ final class KeyTree {
       return added.with(below(node, added.key), from(node, added.key.next()));
     }
     int order = added.key.compareTo(node.key);
-    return order == 0 ? added.with(node.left, node.right)
-        : order < 0 ? node.with(put(node.left, added), node.right) : node.with(node.left, put(node.right, added));
+    return order == 0
+        ? added.with(node.left, node.right)
+        : order < 0
+            ? node.with(put(node.left, added), node.right)
+            : node.with(node.left, put(node.right, added));
   }
 
   private static @Nullable Node below(@Nullable Node node, Key end) {
-    return node == null ? null : node.key.compareTo(end) < 0 ? node.with(node.left, below(node.right, end)) : below(node.left, end);
+    return node == null
+        ? null
+        : node.key.compareTo(end) < 0
+            ? node.with(node.left, below(node.right, end))
+            : below(node.left, end);
   }
 
   private static @Nullable Node from(@Nullable Node node, Key start) {
-    return node == null ? null : node.key.compareTo(start) >= 0 ? node.with(from(node.left, start), node.right) : from(node.right, start);
+    return node == null
+        ? null
+        : node.key.compareTo(start) >= 0
+            ? node.with(from(node.left, start), node.right)
+            : from(node.right, start);
   }
 
   private static @Nullable Node join(@Nullable Node low, @Nullable Node high) {
     if (low == null || high == null) {
       return low == null ? high : low;
     }
-    return low.priority > high.priority ? low.with(low.left, join(low.right, high)) : high.with(join(low, high.left), high.right);
+    return low.priority > high.priority
+        ? low.with(low.left, join(low.right, high))
+        : high.with(join(low, high.left), high.right);
   }
 
   private static long bytesOf(@Nullable Node node) {

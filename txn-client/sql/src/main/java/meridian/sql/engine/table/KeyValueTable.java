@@ -128,11 +128,11 @@ public final class KeyValueTable implements ChangeableTable {
   }
 
   /// Whether its keys are in [TemporaryRows], where no other session can see or lock them.
-public boolean isTemporary() {
-  return description.definition().isTemporary();
-}
+  public boolean isTemporary() {
+    return description.definition().isTemporary();
+  }
 
-public long number() {
+  public long number() {
     return description.definition().number();
   }
 
@@ -159,7 +159,8 @@ public long number() {
   @Override
   public List<Integer> primaryKey() {
     return description
-        .definition().immediatePrimaryKey()
+        .definition()
+        .immediatePrimaryKey()
         .filter(
             key ->
                 description

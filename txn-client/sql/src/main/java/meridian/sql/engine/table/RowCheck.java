@@ -35,6 +35,7 @@ import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.NetworkType;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
@@ -227,7 +228,7 @@ final class RowCheck {
   private static boolean isRestricted(Type<?> type) {
     return switch (type) {
       case ArrayType array -> isRestricted(array.element());
-      case EnumType _, DomainType<?> _, NetworkType _ -> true;
+      case EnumType _, DomainType<?> _, NetworkType _, RecordType _ -> true;
       default -> false;
     };
   }

@@ -93,7 +93,9 @@ public final class RowWriter {
 
   /// Makes the statement lock a row even if it does not change it.
   public void lock(StoredRow row) {
-    if (!table.isTemporary()) { storage.footprint().changedRows.add(table.rowKey(row.suffix())); }
+    if (!table.isTemporary()) {
+      storage.footprint().changedRows.add(table.rowKey(row.suffix()));
+    }
   }
 
   /// A row that will probably be written, in place of `old` if that is present.
@@ -115,9 +117,9 @@ public final class RowWriter {
   public void readAhead(
       List<Proposal> proposals, Expectation expectation, List<ForeignKey.Doubt> checks) {
     free.clear();
-if (table.isTemporary()) {
-  return;
-}
+    if (table.isTemporary()) {
+      return;
+    }
     var keys = new TreeSet<Key>();
     for (Proposal proposal : proposals) {
       try {
@@ -257,7 +259,9 @@ if (table.isTemporary()) {
 
   private void add(StoredIndex index, IndexEntry entry, StoredRow row) {
     if (entry.isUnique()) {
-      if (!table.isTemporary()) { storage.footprint().uniqueKeys.add(entry.key()); }
+      if (!table.isTemporary()) {
+        storage.footprint().uniqueKeys.add(entry.key());
+      }
       if (get(entry.key()).isPresent()) {
         RowRules.Keys keys = rules.keys(index);
         throw new Violations(table.description(), frame.context())
@@ -350,10 +354,10 @@ if (table.isTemporary()) {
   }
 
   private void write(Key key, @Nullable Value before, @Nullable Value after) {
-if (table.isTemporary()) {
-  storage.writeTemporary(key, Optional.ofNullable(before), Optional.ofNullable(after));
-  return;
-}
+    if (table.isTemporary()) {
+      storage.writeTemporary(key, Optional.ofNullable(before), Optional.ofNullable(after));
+      return;
+    }
     storage.write(key, Optional.ofNullable(before), Optional.ofNullable(after));
     for (long mirror : mirrors) {
       storage.write(

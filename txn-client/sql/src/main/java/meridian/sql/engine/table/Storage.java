@@ -1,8 +1,7 @@
 package meridian.sql.engine.table;
 
-import java.util.Iterator;
-import meridian.sql.catalog.Temporary;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +21,7 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.txn.Entry;
 
 /// A command's access to its transaction. It reads the transaction's state at the start of the
@@ -47,7 +47,10 @@ public final class Storage {
       Requests requests,
       Optional<Transaction> writer,
       Optional<RowLocks> locks,
-      DeferredChecks deferred, TemporaryRows temporary, long home, Footprint footprint,
+      DeferredChecks deferred,
+      TemporaryRows temporary,
+      long home,
+      Footprint footprint,
       WriteLog log,
       BooleanSupplier isUpgraded) {}
 
@@ -79,7 +82,10 @@ public final class Storage {
       ReadTransaction tx,
       Optional<Transaction> writer,
       Optional<RowLocks> locks,
-      DeferredChecks deferred, TemporaryRows temporary, long home, Cost cost) {
+      DeferredChecks deferred,
+      TemporaryRows temporary,
+      long home,
+      Cost cost) {
     var concealment = new Concealment(kv);
     var requests = new Requests(reader -> reader.apply(tx), Optional.of(concealment), cost);
     var log = new WriteLog();
@@ -93,7 +99,8 @@ public final class Storage {
   }
 
   /// Begins a query of any size. It keeps nothing that it has read.
-  public static Storage of(Database kv, Snapshot snapshot, TemporaryRows temporary, long home, Cost cost) {
+  public static Storage of(
+      Database kv, Snapshot snapshot, TemporaryRows temporary, long home, Cost cost) {
     var requests =
         new Requests(reader -> kv.reading(snapshot.reads(), reader), Optional.empty(), cost);
     cost.countRun();
@@ -102,7 +109,9 @@ public final class Storage {
             requests,
             Optional.empty(),
             Optional.empty(),
-            new DeferredChecks(), temporary, home,
+            new DeferredChecks(),
+            temporary,
+            home,
             new Footprint(Set.of(), UnaryOperator.identity()),
             new WriteLog(),
             askedOnce(kv)),
@@ -169,9 +178,9 @@ public final class Storage {
   public void use(KeyValueTable table) {
     TableDefinition definition = table.description().definition();
     if (definition.isTemporary()) {
-  return;
-}
-boolean isAtHome = table.isReadableIn(run.home());
+      return;
+    }
+    boolean isAtHome = table.isReadableIn(run.home());
     run.requests()
         .expect(
             isAtHome ? definition.keys().stamp(run.home()) : definition.keys().stamp(),
@@ -248,8 +257,13 @@ boolean isAtHome = table.isReadableIn(run.home());
     if (searches.stream().noneMatch(Storage::isTemporary)) {
       return readStored(searches);
     }
-    Iterator<Page> stored = readStored(searches.stream().filter(search -> !isTemporary(search)).toList()).iterator();
-    return searches.stream().map(search -> isTemporary(search) ? page(search, run.temporary().read(search)) : stored.next()).toList();
+    Iterator<Page> stored =
+        readStored(searches.stream().filter(search -> !isTemporary(search)).toList()).iterator();
+    return searches.stream()
+        .map(
+            search ->
+                isTemporary(search) ? page(search, run.temporary().read(search)) : stored.next())
+        .toList();
   }
 
   private static boolean isTemporary(Wanted search) {
@@ -311,7 +325,7 @@ boolean isAtHome = table.isReadableIn(run.home());
     run.log().add(key, before, this);
   }
 
-/// Who has changed a row since a command began.
+  /// Who has changed a row since a command began.
   public enum Changer {
     NOBODY,
     THIS_COMMAND,

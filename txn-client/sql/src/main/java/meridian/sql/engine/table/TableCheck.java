@@ -1,8 +1,5 @@
 package meridian.sql.engine.table;
 
-import meridian.sql.engine.catalog.Batches;
-import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.engine.tree.TableDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +11,15 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Value;
+import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.syntax.SqlError;
 import meridian.txn.Entry;
 
@@ -63,9 +63,11 @@ public final class TableCheck {
   /// Returns at most the first 100 problems.
   public List<Problem> run() {
     rowCheck().ifPresent(this::checkRowsAndEntries);
-if (problems.isEmpty()) {
-  KeyDoubt.constraintsOf(definition).stream().filter(one -> !SchemaChangeGuards.isGuard(one.name())).forEach(this::checkKey);
-}
+    if (problems.isEmpty()) {
+      KeyDoubt.constraintsOf(definition).stream()
+          .filter(one -> !SchemaChangeGuards.isGuard(one.name()))
+          .forEach(this::checkKey);
+    }
     if (definition.placement() instanceof Placement.Copies copies) {
       checkCopies(copies);
     }
@@ -102,13 +104,24 @@ if (problems.isEmpty()) {
   /// This trusts the rows and their entries.
   private void checkKey(ConstraintDefinition constraint) {
     String name = TableDescription.shownName(constraint.name());
-    new Backfill(table, context).forEachPage(Batches.SIZE, page ->
-        KeyDoubt.violated(KeyDoubt.ofStored(table, constraint, page), context).stream()
-            .limit(Math.max(0, PROBLEMS_MAX - problems.size()))
-            .forEach(doubt -> problems.add(new Problem(name, doubt.error(context).part(SqlError.Part.DETAIL).orElseThrow()))));
+    new Backfill(table, context)
+        .forEachPage(
+            Batches.SIZE,
+            page ->
+                KeyDoubt.violated(KeyDoubt.ofStored(table, constraint, page), context).stream()
+                    .limit(Math.max(0, PROBLEMS_MAX - problems.size()))
+                    .forEach(
+                        doubt ->
+                            problems.add(
+                                new Problem(
+                                    name,
+                                    doubt
+                                        .error(context)
+                                        .part(SqlError.Part.DETAIL)
+                                        .orElseThrow()))));
   }
 
-private void checkEntries(StoredIndex index, List<Entry> page, RowCheck check) {
+  private void checkEntries(StoredIndex index, List<Entry> page, RowCheck check) {
     List<Optional<Key>> keys = page.stream().map(entry -> check.rowKey(entry.value())).toList();
     Map<Key, Value> found = getAll(keys.stream().flatMap(Optional::stream).toList());
     for (int i = 0; i < page.size(); i++) {

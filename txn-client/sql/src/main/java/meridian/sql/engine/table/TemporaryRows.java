@@ -1,16 +1,16 @@
 package meridian.sql.engine.table;
 
-import meridian.txn.Entry;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import meridian.client.Known;
+import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.client.Known;
 import meridian.model.Limits;
-import java.util.List;
-import java.util.function.LongConsumer;
-import java.util.Optional;
-import meridian.sql.engine.types.SqlState;
 import meridian.model.Value;
-import meridian.client.Wanted;
+import meridian.sql.engine.types.SqlState;
+import meridian.txn.Entry;
 
 /// The rows and index entries of a session's temporary tables, as one transaction sees them.
 public final class TemporaryRows {
@@ -50,9 +50,11 @@ public final class TemporaryRows {
   void write(Key key, Optional<Value> value) {
     if (key.size() > Limits.KEY_BYTES_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-          "an index entry has %d bytes, and the limit is %d: index a hash of the value", key.size(), Limits.KEY_BYTES_MAX);
+          "an index entry has %d bytes, and the limit is %d: index a hash of the value",
+          key.size(), Limits.KEY_BYTES_MAX);
     }
-    KeyTree changed = value.isPresent() ? keys.with(key, value.get()) : keys.without(KeyRange.point(key));
+    KeyTree changed =
+        value.isPresent() ? keys.with(key, value.get()) : keys.without(KeyRange.point(key));
     reserve.accept(changed.bytes());
     keys = changed;
   }

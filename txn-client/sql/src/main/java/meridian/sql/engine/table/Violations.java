@@ -67,11 +67,15 @@ record Violations(TableDescription table, Context context) {
   }
 
   SqlError partlyNull(String name) {
-    return ofTable(SqlState.FOREIGN_KEY_VIOLATION.error("insert or update on table \"%s\" violates foreign key constraint \"%s\"", table.name(), name),
-        "MATCH FULL does not allow mixing of null and nonnull key values.").with(SqlError.Part.CONSTRAINT, name);
+    return ofTable(
+            SqlState.FOREIGN_KEY_VIOLATION.error(
+                "insert or update on table \"%s\" violates foreign key constraint \"%s\"",
+                table.name(), name),
+            "MATCH FULL does not allow mixing of null and nonnull key values.")
+        .with(SqlError.Part.CONSTRAINT, name);
   }
 
-SqlError stillReferenced(
+  SqlError stillReferenced(
       String name, TableDescription parent, List<Field> fields, List<Object> key) {
     return ofTable(
             SqlState.FOREIGN_KEY_VIOLATION.error(

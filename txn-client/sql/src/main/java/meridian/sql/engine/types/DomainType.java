@@ -58,6 +58,11 @@ public final class DomainType<T> extends Type<T> {
         || (parent instanceof DomainType<?> domain && domain.hasConstraints());
   }
 
+  /// Whether it is the domain with an oid, or a domain over that.
+  public boolean restricts(int domain) {
+    return oid() == domain || (parent instanceof DomainType<?> inner && inner.restricts(domain));
+  }
+
   /// The modifier of the base type.
   public int baseModifier() {
     return modifier;

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -176,5 +178,49 @@ public final class RecordType extends Type<RecordValue> {
       hash = 31 * hash + (field == null ? 0 : value.type(i).hash(field));
     }
     return hash;
+  }
+
+  @Override
+  public void store(TupleWriter out, RecordValue value, int modifier) {
+    write(out, value, false);
+  }
+
+  @Override
+  public void storeKey(TupleWriter out, RecordValue value, int modifier) {
+    write(out, value, true);
+  }
+
+  private void write(TupleWriter out, RecordValue value, boolean isKey) {
+    var tuple = new TupleWriter(out::allowsNewForms);
+    List<Field> own = fields.orElseThrow();
+    for (int i = 0; i < own.size(); i++) {
+      Object item = value.values().get(i);
+      Type<Object> type = own.get(i).type().erased();
+      if (item == null) {
+        tuple.nullValue();
+      } else if (isKey) {
+        Members.checkComparable(type);
+        type.storeKey(tuple, item, NO_MODIFIER);
+      } else {
+        type.store(tuple, item, own.get(i).modifier());
+      }
+    }
+    out.bytes(tuple.toBytes());
+  }
+
+  @Override
+  public RecordValue load(TupleReader in, int modifier) {
+    var tuple = new TupleReader(in.bytes());
+    var values = new ArrayList<@Nullable Object>();
+    for (Field field : fields.orElseThrow()) {
+      values.add(tuple.skipIfNull() ? null : field.type().load(tuple, field.modifier()));
+    }
+    return new RecordValue(fields.orElseThrow(), values);
+  }
+
+  /// A NULL field sorts first in a key, but last in [#compare].
+  @Override
+  public boolean hasOrderedKeys() {
+    return false;
   }
 }

@@ -38,6 +38,14 @@ public interface SessionServices {
   /// Returns the number of each database of the cluster by its name. The default one has 0.
   Map<String, Long> databases();
 
+  /// A stored default of a setting.
+  ///
+  /// @param database its number; empty for all
+  /// @param role empty for all
+  record DefaultSetting(Optional<Long> database, String role, String entry) {}
+
+  List<DefaultSetting> defaultSettings();
+
   /// @param database empty for the session's
   boolean hasOnDatabase(String user, Optional<String> database, Right right);
 

@@ -193,7 +193,8 @@ final class Downgrade {
 
   private boolean isUnderstood(TableDefinition table) {
     Optional<TableDefinition> old = predecessor(table);
-    return !table.columns().isEmpty() && table.deferrableKeys().isEmpty()
+    return !table.columns().isEmpty()
+        && table.deferrableKeys().isEmpty()
         && areDistinct(table.columns().stream().map(ColumnDefinition::name))
         && table.expressions().noneMatch(StoredSql::isCurrent)
         && table.columns().stream()

@@ -187,11 +187,11 @@ information_schema.view_table_usage
 
 information_schema.routines
   select current_database() specific_catalog, nspname specific_schema, proname || '_' || p.oid specific_name,
-    current_database() routine_catalog, nspname routine_schema, proname routine_name, 'FUNCTION' routine_type,
-    case when t.typcategory = 'A' then 'ARRAY' when t.typnamespace <> 11 then 'USER-DEFINED' else format_type(t.oid, null) end data_type,
-    t.typname type_udt_name, case lanname when 'sql' then 'SQL' else 'EXTERNAL' end routine_body, prosrc routine_definition,
+    current_database() routine_catalog, nspname routine_schema, proname routine_name, case prokind when 'p' then 'PROCEDURE' else 'FUNCTION' end routine_type,
+    case when prokind = 'p' then null when t.typcategory = 'A' then 'ARRAY' when t.typnamespace <> 11 then 'USER-DEFINED' else format_type(t.oid, null) end data_type,
+    case when prokind <> 'p' then t.typname end type_udt_name, case lanname when 'sql' then 'SQL' else 'EXTERNAL' end routine_body, prosrc routine_definition,
     upper(lanname) external_language, case provolatile when 'i' then 'YES' else 'NO' end is_deterministic,
-    'INVOKER' security_type
+    case when prosecdef then 'DEFINER' else 'INVOKER' end security_type
   from pg_proc p join pg_namespace n on n.oid = pronamespace join pg_language l on l.oid = prolang
     join pg_type t on t.oid = prorettype
   where lanname <> 'internal'

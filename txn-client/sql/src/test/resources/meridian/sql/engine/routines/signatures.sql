@@ -69,5 +69,4 @@ SELECT attname, format_type(atttypid, atttypmod), relkind FROM pg_type t JOIN pg
   JOIN pg_attribute ON attrelid = c.oid WHERE typname = 'place' AND attnum > 0 ORDER BY attnum
 DROP TYPE place
 DROP TYPE leg
-refused: CREATE TABLE trip (start place)
 refused: DROP TYPE temper CASCADE

@@ -1,0 +1,58 @@
+create table log(n int, what text)
+create procedure note(n int, what text default 'none') language sql as 'insert into log values (n, what)'
+call note(1)
+call note(what => 'named', n => 2)
+call note()
+call note((select 1))
+call note(sum(1))
+call nope()
+call now()
+select note(1)
+create procedure split(total int, out half int, inout rest numeric) language plpgsql as $$
+  begin half := total / 2; rest := rest + total - half; call note(total, 'split'); end $$
+call split(7, null, 0.5)
+call split(7, 0.5)
+create procedure one(inout text) language sql as $$ select upper($1) $$
+call one('a')
+do $$ declare h int; r numeric := 1; t text := 'x'; begin
+  call split(9, h, r); raise notice '% % %', h, r, found;
+  call split(rest => r, total => 3, half => h); call one(t); raise notice '% % %', h, r, t;
+  execute 'call note($1)' using h; end $$
+do $$ begin call split(9, null, 1); end $$
+select * from log order by 1, 2
+create procedure fails() language plpgsql as $$ begin insert into log values (0); raise exception 'no'; end $$
+call fails()
+select count(*) from log
+create function quiet() returns int stable language plpgsql as $$ begin call note(0); return 1; end $$
+select quiet()
+create procedure bad() strict language sql as 'select 1'
+create procedure bad(a int default 1, out b int) language sql as 'select 1'
+create or replace function fails() returns void language sql as ''
+select proname, prokind, pronargs, prorettype::regtype, pg_get_function_result(oid), pg_get_functiondef(oid) from pg_proc
+  where proname in ('split', 'fails', 'one') order by 1
+select routine_type, data_type from information_schema.routines where routine_name = 'split'
+alter procedure one rename to single
+comment on procedure single(text) is 'shouts'
+drop function single(text)
+drop function single
+drop procedure quiet()
+drop procedure split(int, int, numeric)
+drop routine single, quiet
+refused: create procedure commits() language plpgsql as 'begin commit; end'
+create schema inner_s
+create table inner_s.log(n int)
+create function counted() returns text security definer set search_path = inner_s, pg_temp set app.who to 'f'
+  language plpgsql as $$ begin return (select count(*) from log) || current_setting('app.who'); end $$
+select counted(), (select count(*) from log), current_setting('app.who') from generate_series(1, 2)
+select prosecdef, proconfig, pg_get_functiondef(oid) from pg_proc where proname = 'counted'
+alter function counted() reset search_path security invoker stable set time zone 'Asia/Tokyo'
+select counted(), prosecdef, provolatile, proconfig from pg_proc where proname = 'counted'
+alter function counted() set timezone = 'nowhere'
+alter function counted() reset all
+select proconfig from pg_proc where proname = 'counted'
+create function lost() returns bigint set search_path = '' language sql as 'select count(*) from log'
+create function sets() returns text set app.who = 'a' language plpgsql as $$
+  begin set app.who = 'b'; return current_setting('app.who'); end $$
+select sets()
+show app.who
+drop schema inner_s cascade
