@@ -50,6 +50,7 @@ final class CoordinatorCodec {
       case CoordinatorMessage.ChangesReply m -> out.message(72, m, ChangesCodec::reply);
       case CoordinatorMessage.ChangesRefused m -> out.message(73, m, ChangesCodec::refused);
       case CoordinatorMessage.ReadQueued m -> out.message(76, m, CoordinatorCodec::readQueued);
+      case CoordinatorMessage.FromStage m -> out.message(151, m, StageMessageCodec::fromStage);
       case ReadTooOld tooOld -> out.message(56, tooOld, CoordinatorCodec::readTooOld);
       case PromisedTo promised -> out.message(58, promised, CoordinatorCodec::promisedTo);
     }
@@ -71,6 +72,7 @@ final class CoordinatorCodec {
       case 72 -> in.message(72, ChangesCodec::reply);
       case 73 -> in.message(73, ChangesCodec::refused);
       case 76 -> in.message(76, CoordinatorCodec::readQueued);
+      case 151 -> in.message(151, StageMessageCodec::fromStage);
       default -> throw unknownCase(in);
     };
   }

@@ -58,6 +58,7 @@ final class ParticipantCodec {
       case KeepPast keep -> out.message(46, keep, ParticipantCodec::keepPast);
       case ParticipantMessage.RenewTurns m -> out.message(75, m, ParticipantCodec::renewTurns);
       case CopyKeys copy -> out.message(47, copy, MigrationCodec::copyKeys);
+      case ParticipantMessage.ToStage m -> out.message(150, m, StageMessageCodec::toStage);
       case ParticipantMessage.AttachKeys m -> out.message(77, m, MigrationCodec::attachKeys);
       case ParticipantMessage.ParcelStored m -> out.message(78, m, MigrationCodec::parcelStored);
       case KeysMigrated ceded -> out.message(48, ceded, MigrationCodec::keysMigrated);
@@ -86,6 +87,7 @@ final class ParticipantCodec {
       case 70 -> in.message(70, ChangesCodec::request);
       case 71 -> in.message(71, ChangesCodec::closeWanted);
       case 75 -> in.message(75, ParticipantCodec::renewTurns);
+      case 150 -> in.message(150, StageMessageCodec::toStage);
       default -> throw unknownCase(in);
     };
   }

@@ -20,6 +20,9 @@ import meridian.entry.LeaderlessVote;
 import meridian.entry.LogEntry;
 import meridian.entry.Parcel;
 import meridian.entry.Tentative;
+import meridian.model.HiddenKeys;
+import meridian.model.Key;
+import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -188,6 +191,7 @@ public final class RecordCodec {
       case Command.Seal seal -> LedgerCodec.write(out, 23, body -> Parcel.writeSeal(seal, body));
       case Command.Attach attach -> LedgerCodec.write(out, 24, attach.parcel()::write);
       case Command.Trim trim -> out.message(25, trim.keys(), ModelCodec::range);
+      case Command.OfStage step -> out.message(50, step, StageRecordCodec::command);
       case Command.OfLeaderless step -> out.message(22, step, LeaderlessRecordCodec::command);
       case Command.OfLedger step ->
           LedgerCodec.write(out, 21, body -> LedgerCodec.command(body, step));
@@ -212,6 +216,7 @@ public final class RecordCodec {
       case 23 -> LedgerCodec.read(in, 23, Parcel::readSeal);
       case 24 -> new Command.Attach(LedgerCodec.read(in, 24, Parcel::read));
       case 25 -> new Command.Trim(in.message(25, ModelCodec::range));
+      case 50 -> in.message(50, StageRecordCodec::command);
       case 26 -> in.message(26, RecordCodec::commitBatch);
       case 40 -> in.message(40, RecordCodec::commitGroup);
       default -> throw unknownCase(in);
@@ -429,7 +434,18 @@ public final class RecordCodec {
   }
 
   static SnapshotRow row(WireReader in) throws BadMessage {
-    return new SnapshotRow(ModelCodec.key(in, 1), in.list(2, RecordCodec::version));
+    return new SnapshotRow(storedKey(in, 1), in.list(2, RecordCodec::version));
+  }
+
+  /// Reads a key of the store, which is longer than others if it is hidden.
+  static Key storedKey(WireReader in, int field) throws BadMessage {
+    int sizeMax = Limits.KEY_BYTES_MAX + 1;
+    Key key = Key.wrap(in.bytes(field, sizeMax + HiddenKeys.PREFIX_BYTES, "a key"));
+    if (key.size() > sizeMax && !HiddenKeys.contains(key)) {
+      throw new BadMessage("a key of %s bytes, the limit is %s".formatted(key.size(), sizeMax))
+          .inField(field);
+    }
+    return key;
   }
 
   static void tables(WireWriter out, ShardMetadata tables) {
@@ -453,7 +469,8 @@ public final class RecordCodec {
             tables.chain(),
             tables.leaderless(),
             tables.attachedSeal(),
-            tables.attachedSlot())
+            tables.attachedSlot(),
+            tables.stages())
         .write(out);
   }
 
@@ -492,7 +509,8 @@ public final class RecordCodec {
         end.attachedSeal(),
         end.attachedSlot(),
         end.chain(),
-        end.leaderless());
+        end.leaderless(),
+        end.stages());
   }
 
   private static void prepared(WireWriter out, ShardMetadata.Prepared prepared) {

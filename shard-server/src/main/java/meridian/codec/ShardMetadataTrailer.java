@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.codec.upgrade.ShortTrailer;
 import meridian.entry.Ballot;
 import meridian.entry.LeaderlessState;
+import meridian.entry.Stage;
 import meridian.storage.ChainState;
 import meridian.storage.RangeTombstone;
 import meridian.wire.BadMessage;
@@ -20,7 +21,8 @@ record ShardMetadataTrailer(
     Optional<ChainState> chain,
     Optional<LeaderlessState> leaderless,
     long attachedSeal,
-    long attachedSlot) {
+    long attachedSlot,
+    List<Stage> stages) {
   void write(WireWriter out) {
     out.message(20, this, ShardMetadataTrailer::fields);
   }
@@ -32,7 +34,14 @@ record ShardMetadataTrailer(
 
   private static ShardMetadataTrailer of(ShortTrailer end) {
     return new ShardMetadataTrailer(
-        end.origin(), end.hasLifetimes(), List.of(), Optional.empty(), Optional.empty(), 0, 0);
+        end.origin(),
+        end.hasLifetimes(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        0,
+        List.of());
   }
 
   private static void fields(WireWriter out, ShardMetadataTrailer end) {
@@ -43,6 +52,7 @@ record ShardMetadataTrailer(
     out.optional(5, end.leaderless, LeaderlessRecordCodec::state);
     out.number(6, end.attachedSeal);
     out.number(7, end.attachedSlot);
+    out.list(20, end.stages, StageRecordCodec::stage);
   }
 
   private static ShardMetadataTrailer fields(WireReader in) throws BadMessage {
@@ -53,6 +63,7 @@ record ShardMetadataTrailer(
         in.has(4) ? Optional.of(LedgerCodec.read(in, 4, ChainState::read)) : Optional.empty(),
         in.optional(5, LeaderlessRecordCodec::state),
         in.natural(6),
-        in.natural(7));
+        in.natural(7),
+        in.list(20, StageRecordCodec::stage));
   }
 }

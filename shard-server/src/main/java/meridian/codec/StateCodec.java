@@ -170,7 +170,7 @@ final class StateCodec {
 
   private static Cursor cursor(WireReader in) throws BadMessage {
     return switch (in.field()) {
-      case 1 -> new Cursor.Keys(ModelCodec.key(in, 1), ModelCodec.ts(in, 3));
+      case 1 -> new Cursor.Keys(RecordCodec.storedKey(in, 1), ModelCodec.ts(in, 3));
       case 2 -> new Cursor.Outcomes(in.message(2, ModelCodec::txnId));
       default -> throw unknownCase(in);
     };

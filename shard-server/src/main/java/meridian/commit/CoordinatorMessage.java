@@ -10,6 +10,7 @@ import meridian.model.Loops;
 import meridian.model.Message;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.StageAnswer;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.txn.Reading;
@@ -33,6 +34,7 @@ public sealed interface CoordinatorMessage extends Message {
       case ReadReply m -> false;
       case ReadRefused m -> false;
       case ReadQueued m -> false;
+      case FromStage m -> false;
       case ReadAtVote m -> false;
       case ReadTooOld m -> false;
       case ChangesReply m -> false;
@@ -247,6 +249,9 @@ public sealed interface CoordinatorMessage extends Message {
   /// Refuses a read whose timestamp is before the horizon. Every replica that has garbage-collected
   /// as far refuses it too.
   record ReadTooOld(ShardId shard, long id, Timestamp horizon) implements CoordinatorMessage {}
+
+  /// Answers a `ToStage`.
+  record FromStage(ShardId shard, long id, StageAnswer answer) implements CoordinatorMessage {}
 
   /// Answers a `ChangesRequest` with a page of changes.
   record ChangesReply(ShardId shard, long id, ChangePage page) implements CoordinatorMessage {}

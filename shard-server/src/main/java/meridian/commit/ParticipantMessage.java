@@ -16,6 +16,7 @@ import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -42,6 +43,7 @@ public sealed interface ParticipantMessage extends Message {
       case WhoLeads m -> false;
       case KeepPast m -> false;
       case RenewTurns m -> false;
+      case ToStage m -> false;
       case ChangesRequest m -> false;
       case CloseWanted m -> false;
       case Resolved m -> false;
@@ -243,6 +245,12 @@ public sealed interface ParticipantMessage extends Message {
   /// Renews or releases turns. It is sent to every replica, so that it reaches a new leader at
   /// once.
   record RenewTurns(ShardId shard, Turns.Renewal renewal) implements ParticipantMessage {}
+
+  /// Carries a request about a stage to the shard's leader.
+  ///
+  /// @param id a number that the answers repeat
+  record ToStage(ShardId shard, long id, TxnId stage, StageRequest request)
+      implements ParticipantMessage {}
 
   /// Asks any replica for the changes after a cursor.
   ///

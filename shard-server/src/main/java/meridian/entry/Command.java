@@ -15,6 +15,7 @@ import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -168,6 +169,57 @@ public sealed interface Command {
       return Stream.concat(bounds, keys.stream())
           .mapToLong(key -> KEY_OVERHEAD_BYTES + key.size())
           .sum();
+    }
+  }
+
+  /// A change of a [Stage]. Its vote and its commit are those of an ordinary transaction.
+  sealed interface OfStage extends OfGroup {
+    TxnId stage();
+
+    long sizeBytes();
+  }
+
+  /// Adds a block to a stage, and opens the stage if it is the first (rule L41).
+  ///
+  /// @param rebuilds how often the shard has been rebuilt
+  /// @param block a block without additions
+  record StageBlock(TxnId stage, int rebuilds, StageRequest.Block block) implements OfStage {
+    @Override
+    public long sizeBytes() {
+      return sizeBytes(block);
+    }
+
+    public static long sizeBytes(StageRequest.Block block) {
+      return block instanceof StageRequest.Append append
+          ? Write.totalBytes(append.writes())
+              + Stage.sizeBytes(Loops.map(append.reads(), Observed::range))
+          : 0;
+    }
+  }
+
+  /// Stores rows of a committed stage under their own keys (rule L48).
+  ///
+  /// @param rest the keys that are left for later entries. If there are none, the stage ends
+  record InstallStage(TxnId stage, List<Write> rows, KeyRange rest) implements OfStage {
+    /// Why a committed stage accepts no more requests.
+    public static final AbortReason COMMITTED =
+        AbortReason.of(AbortReason.Kind.INVALID, "a commit has taken its staged writes");
+
+    public InstallStage {
+      rows = Write.copyOf(rows);
+    }
+
+    @Override
+    public long sizeBytes() {
+      return Write.totalBytes(rows);
+    }
+  }
+
+  /// Ends an open stage, or keeps an unknown one from opening (rules L40, L47).
+  record DropStage(TxnId stage, AbortReason reason) implements OfStage {
+    @Override
+    public long sizeBytes() {
+      return 0;
     }
   }
 

@@ -38,6 +38,7 @@ public record LogEntry(long slot, Ballot origin, Command command) {
         + command.inputs().sizeBytes()
         + (command instanceof Command.BaseRows page ? page.sizeBytes() : 0)
         + (command instanceof Command.ClaimTxn claim ? claim.sizeBytes() : 0)
+        + (command instanceof Command.OfStage step ? step.sizeBytes() : 0)
         + (command instanceof Command.Sweep sweep ? sweep.sizeBytes() : 0)
         + (command instanceof Command.Import piece ? piece.sizeBytes() : 0);
   }

@@ -14,6 +14,7 @@ import meridian.participant.leaderless.LeaderlessParticipant;
 import meridian.participant.maintenance.KeyExpirer;
 import meridian.participant.maintenance.LedgerChainStarter;
 import meridian.participant.migration.Resharding;
+import meridian.participant.stage.StageHandler;
 import meridian.participant.turn.TurnMaintenance;
 import meridian.participant.vote.Leadership;
 import meridian.participant.vote.Voter;
@@ -27,6 +28,7 @@ final class LeaderTerm {
   private final KeyExpirer expirer;
   private final Resharding resharding;
   private final TurnMaintenance turns;
+  private final StageHandler stages;
 
   /// The tasks, in the order in which they run.
   private final List<LeaderTask> tasks;
@@ -46,6 +48,7 @@ final class LeaderTerm {
     this.expirer = new KeyExpirer(settings, group, shardState, voter, leadership, random);
     this.resharding = new Resharding(group, shardState, voter, random);
     this.turns = new TurnMaintenance(voter.turns(), group, group.log().slotLast() <= 1);
+    this.stages = new StageHandler(group, shardState, voter);
     this.tasks =
         List.of(
             turns,
@@ -53,6 +56,8 @@ final class LeaderTerm {
             leaderless,
             inputPruning,
             voter.sweeper(),
+            voter.installer(),
+            stages,
             new LedgerChainStarter(group, shardState, voter),
             resharding);
   }
@@ -63,6 +68,10 @@ final class LeaderTerm {
 
   TurnMaintenance turns() {
     return turns;
+  }
+
+  StageHandler stages() {
+    return stages;
   }
 
   KeyExpirer expirer() {

@@ -17,6 +17,7 @@ import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.StageAnswer;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -238,6 +239,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
                 leading -> leading.turns().renew(m.renewal(), now),
                 () -> renewals.add(m.renewal(), now));
       }
+      case ParticipantMessage.ToStage m -> on(m, from, clock, now, out);
       // The shard replica handles leader placement.
       case ParticipantMessage.LoadReport m -> {}
       case ParticipantMessage.PinLeader m -> {}
@@ -276,6 +278,18 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
           confirmedMap()
               .ifPresent(
                   map -> out.send(from, new CoordinatorMessage.MapReply(shard, m.id(), map)));
+    }
+  }
+
+  private void on(
+      ParticipantMessage.ToStage m, NodeId from, Timestamp clock, Now now, Effects out) {
+    if (leadership.active().isPresent() && !isInDoubt()) {
+      leadership.term().orElseThrow().stages().on(m, from, clock, now, out);
+    } else {
+      NodeId promised = group.promised().leader();
+      NodeId leader = promised.equals(group.self()) ? NodeId.NONE : promised;
+      var retry = new StageAnswer.Retry(leader, "this replica does not lead " + shard);
+      out.send(from, new CoordinatorMessage.FromStage(shard, m.id(), retry));
     }
   }
 

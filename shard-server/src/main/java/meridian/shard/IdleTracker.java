@@ -124,6 +124,7 @@ final class IdleTracker {
 
   private static boolean hasPendingWork(ShardReplica replica, ClusterLayoutView layout) {
     return !replica.shardState().prepared().isEmpty()
+        || !replica.shardState().stages().isEmpty()
         || replica.replica().applied() < replica.replica().acceptor().chosenThrough()
         || replica.replica().room() != DiskSpaceLevel.ENOUGH
         || replica.replica().isNewcomer()

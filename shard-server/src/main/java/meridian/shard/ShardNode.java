@@ -25,6 +25,7 @@ import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.StageAnswer;
 import meridian.model.Timestamp;
 import meridian.node.ClockStamp;
 import meridian.node.ClusterClock;
@@ -632,6 +633,11 @@ public final class ShardNode implements Node {
       case ParticipantMessage.ChangesRequest m -> {
         layout.sendMap(from, out);
         out.send(from, new CoordinatorMessage.ChangesRefused(m.shard(), m.id(), Timestamp.ZERO));
+      }
+      case ParticipantMessage.ToStage m -> {
+        layout.sendMap(from, out);
+        var retry = new StageAnswer.Retry(NodeId.NONE, "this node does not hold " + m.shard());
+        out.send(from, new CoordinatorMessage.FromStage(m.shard(), m.id(), retry));
       }
       case ParticipantMessage.CloseWanted m -> {}
       case ParticipantMessage.QueryOrFence m -> layout.sendMap(from, out);

@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.entry.Command;
 import meridian.entry.LogEntry;
 import meridian.ledger.ChainArchives;
+import meridian.model.HiddenKeys;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
@@ -82,6 +83,9 @@ final class StateFlusher {
   /// Whether an entry that changes the keys' versions by reference awaits a flush.
   private boolean hasMovedKeys;
 
+  /// Whether a stage has ended, or installed rows, since the last flush of the state.
+  private boolean hasObsoleteStageRows;
+
   /// The size of the entries that were applied since the last flush of the state began, and of
   /// those that the flush under way covers. The log keeps both in memory (rule M1).
   private long freshEntryBytes;
@@ -123,7 +127,11 @@ final class StateFlusher {
   void applied(LogEntry entry) {
     freshEntryBytes += entry.sizeBytes();
     if (entry.command() instanceof Command.Trim trim) {
-      trimmed.add(trim.keys());
+      trimmed.addAll(HiddenKeys.outside(trim.keys()));
+    } else if (entry.command() instanceof Command.OfStage step
+        && !(step instanceof Command.StageBlock)) {
+      hasObsoleteStageRows = true;
+      hasMovedKeys |= step instanceof Command.DropStage || shardState().stages().isEmpty();
     }
     hasMovedKeys |=
         entry.command() instanceof Command.Trim || entry.command() instanceof Command.Attach;
@@ -191,6 +199,10 @@ final class StateFlusher {
     flushingEntryBytes = freshEntryBytes;
     freshEntryBytes = 0;
     StateFlush flush = chains.addTo(versions().flush(shardState().tables()));
+    if (hasObsoleteStageRows) {
+      trimmed.addAll(shardState().stages().obsoleteKeys(shardState().slot()));
+      hasObsoleteStageRows = false;
+    }
     // Only regular flushes settle old outcomes. A received snapshot's metadata may mark outcomes as
     // obsolete that the state in use still needs.
     begin(FlushKind.STATE, flush.settlingUnder(owner.group().map(), trimmed), out);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.entry.Command;
 import meridian.entry.Decision;
+import meridian.entry.Stage;
 import meridian.ledger.format.ArchivedBlock;
 import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.Checkpoint;
@@ -20,6 +21,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.storage.ChainState;
 
 /// Groups the effects of applied entries into ledger blocks. It reads no stored version, so a
@@ -112,6 +114,7 @@ public final class ChainRecorder {
           Command.Configure _,
           Command.Collect _,
           Command.Sweep _,
+          Command.OfStage _,
           Command.ByReference _,
           Command.OfLeaderless _,
           Command.StartChain _ -> {}
@@ -120,6 +123,17 @@ public final class ChainRecorder {
 
   void committed(TxnPart part, Decision.Commit commit, ProgramEffects effects) {
     new CommitRecords(part, commit, effects).emit(owned, this::add);
+  }
+
+  /// Records rows of a committed stage. Other commits may lie between them and theirs, so they
+  /// begin by repeating its record (rule L55).
+  void installed(List<Write> rows, Stage.Committed commit) {
+    if (rows.isEmpty()) {
+      return;
+    }
+    add(new ChainRecord.Committed(commit.txn(), commit.ts()));
+    commit.authors().forEach(user -> add(new ChainRecord.Author(commit.txn(), commit.ts(), user)));
+    rows.forEach(row -> add(CommitRecords.recordOf(row, commit.ts())));
   }
 
   private void own(KeyRange keys) {

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.model.HiddenKeys;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -54,7 +55,12 @@ public final class ChangeJournal {
       if (inMemory.isEmpty()) {
         return page -> isListed ? flushed.listedKeys(shard, slot, page) : Optional.empty();
       }
-      List<Key> keys = inMemory.get().keys().filter(range::contains).toList();
+      List<Key> keys =
+          inMemory
+              .get()
+              .keys()
+              .filter(key -> range.contains(key) && !HiddenKeys.contains(key))
+              .toList();
       return page -> Optional.of(page == 0 ? keys : List.of());
     }
   }

@@ -76,7 +76,7 @@ public record CommitRecords(TxnPart part, Decision.Commit commit, ProgramEffects
     return new ChainRecord.Author(txn, commit.ts(), part.authors().get(position));
   }
 
-  private static ChainRecord recordOf(Write write, Timestamp ts) {
+  static ChainRecord recordOf(Write write, Timestamp ts) {
     return write instanceof Write.Add(Key key, long delta)
         ? new ChainRecord.Added(key, ts, delta)
         : new ChainRecord.Written(write.key(), ts, ShardState.result(write, Optional.empty()));

@@ -100,7 +100,8 @@ final class MergedScan {
   ///
   /// @param fresh the range's versions in the active memtable
   /// @param flushing the range's versions in the memtable that is being flushed
-  void run(
+  /// @return false if the visitor has stopped the scan
+  boolean run(
       KeyRange range,
       Iterator<Map.Entry<Key, List<Version>>> fresh,
       Iterator<Map.Entry<Key, List<Version>>> flushing,
@@ -118,9 +119,10 @@ final class MergedScan {
         }
       }
       if (!visitor.visit(next.get(), then, newest.orElseThrow())) {
-        return;
+        return false;
       }
     }
+    return true;
   }
 
   private Optional<Key> first(List<Source> sources) {

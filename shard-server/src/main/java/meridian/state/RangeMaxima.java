@@ -44,7 +44,7 @@ public final class RangeMaxima<V extends Comparable<V>> {
     ranges.forEach(range -> covered.raise(range, true));
     Predicate<Write> isCovered =
         write ->
-            write instanceof Write.DeleteRange
+            (write instanceof Write.DeleteRange || write instanceof Write.Staged)
                 ? covered.overlaps(write.keys())
                 : covered.at(write.key());
     return writes ->

@@ -16,6 +16,9 @@ import meridian.entry.ImportBlock;
 import meridian.entry.LeaderlessState;
 import meridian.entry.LogEntry;
 import meridian.entry.Parcel;
+import meridian.entry.Stage;
+import meridian.entry.Stages;
+import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
 import meridian.model.Key;
@@ -25,6 +28,7 @@ import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.StageRequest;
 import meridian.model.TimedBlock;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -96,6 +100,7 @@ public final class ShardState {
     this.versions = versions;
     this.replay = new PartialStateReplay(versions);
     tables.tombstones().forEach(versions.tombstones()::add);
+    versions.staged().restore(tables.stages());
     this.slot = tables.slot();
     this.origin = tables.origin();
     this.barrier = tables.barrier();
@@ -140,7 +145,8 @@ public final class ShardState {
         attachedSeal,
         attachedSlot,
         chain.map(ChainRecorder::state),
-        leaderless);
+        leaderless,
+        stages().all());
   }
 
   /// Applies the next entry.
@@ -193,8 +199,11 @@ public final class ShardState {
           chain.ifPresent(recorder -> recorder.applied(member, this));
         }
       }
-      case Command.OnePhase o ->
-          commit(o.part(), new Decision.Commit(o.ts(), o.inputs()), ran.apply(o.txn()));
+      case Command.OnePhase o -> {
+        stages().voted(o.part());
+        commit(o.part(), new Decision.Commit(o.ts(), o.inputs()), ran.apply(o.txn()));
+      }
+      case Command.OfStage step -> stage(step);
       case Command.ClosedTimestamp t -> {
         closedTimestamp = Timestamp.max(closedTimestamp, t.limit());
         floors.dropThrough(closedTimestamp);
@@ -227,6 +236,36 @@ public final class ShardState {
       case Command.Sweep s -> sweep(s);
       case Command.Configure c -> {} // The Paxos replica stores the configuration with its ballots.
     }
+  }
+
+  /// Applies a change of a stage. It reads no version, so damage cannot make it fail.
+  private void stage(Command.OfStage command) {
+    AbortReason end = Command.InstallStage.COMMITTED;
+    if (command instanceof Command.InstallStage step) {
+      install(step.rows(), stages().get(step.stage()).committed().orElseThrow());
+    } else if (command instanceof Command.DropStage drop) {
+      end = drop.reason();
+    }
+    stages().apply(command, slot);
+    Optional<Stage> stage = stages().find(command.stage());
+    if (stage.isEmpty()) { // The outcome keeps a delayed block from opening it again (rule L40).
+      versions.remember(new TxnRecord(command.stage(), new Decision.Abort(end), List.of(shard)));
+    } else if (command instanceof Command.StageBlock(_, _, StageRequest.Append block)) {
+      versions.staged().store(stage.get(), block, slot);
+    }
+  }
+
+  /// Stores rows of a committed stage, which the leader has found to be their keys' newest.
+  private void install(List<Write> rows, Stage.Committed commit) {
+    if (rows instanceof WriteBlock puts
+        && versions.tryPutNewest(VersionBlock.committed(puts, commit.ts(), commit.slot()))) {
+      extents.written(VersionBlock.committed(puts, commit.ts(), commit.slot()));
+    } else {
+      versions.putAll(rows, Write::key, row -> Optional.of(StagedRows.versionOf(row, commit)));
+      rows.forEach(row -> extents.written(row.key()));
+      hasLifetimes = hasLifetimes || Loops.any(rows, Write::setsLifetime);
+    }
+    chain.ifPresent(recorder -> recorder.installed(rows, commit));
   }
 
   /// Takes over a parcel, whose versions the replica has already put into its store.
@@ -314,6 +353,7 @@ public final class ShardState {
         prepared.put(p.part().txn(), new ShardMetadata.Prepared(slot, p.part(), p.ts()));
     Invariant.check(before == null, "%s: prepared twice: %s and %s", shard, before, p);
     ctsMax = Timestamp.max(ctsMax, p.ts());
+    stages().voted(p.part());
   }
 
   private void decide(Command.Decide d, Optional<ProgramEffects> ran) {
@@ -331,6 +371,7 @@ public final class ShardState {
       commit(p.part(), commit, ran);
     } else {
       versions.remember(new TxnRecord(d.txn(), d.decision(), p.part().participants()));
+      stages().aborted(p.part());
     }
     prepared.remove(d.txn());
   }
@@ -338,6 +379,8 @@ public final class ShardState {
   private void commit(TxnPart part, Decision.Commit commit, Optional<ProgramEffects> ran) {
     ProgramEffects effects = ran.orElseGet(() -> ProgramEffects.of(part, commit.inputs()));
     install(part, effects.writes(), commit.ts());
+    stages().committed(part, commit.ts(), slot);
+    part.staged().ifPresent(stage -> floors.raise(stage.keys(), commit.ts()));
     if (chain.isPresent()) {
       chain.get().committed(part, commit, effects);
     }
@@ -443,8 +486,8 @@ public final class ShardState {
       case Write.Put put -> Optional.of(put.value());
       case Write.Delete _, Write.DeleteRange _ -> Optional.empty();
       case Write.Add add -> Optional.of(Value.number(sum(before, add.delta()).orElse(add.delta())));
-      case Write.Computed computed ->
-          throw new IllegalArgumentException("unevaluated write: " + computed);
+      case Write.Computed _, Write.Staged _ ->
+          throw new IllegalArgumentException("unevaluated write: " + write);
     };
   }
 
@@ -501,7 +544,16 @@ public final class ShardState {
         through = new Timestamp(one.ts().packed() - 1);
       }
     }
+    for (Stage stage : stages().all()) { // Its rows are not in the ledger yet (rule L55).
+      if (stage.phase() instanceof Stage.Committed commit && !commit.ts().isAfter(through)) {
+        through = new Timestamp(commit.ts().packed() - 1);
+      }
+    }
     return through;
+  }
+
+  public Stages stages() {
+    return versions.staged().stages();
   }
 
   /// Returns whether the state is complete, and so readable. It is partial until the log has caught

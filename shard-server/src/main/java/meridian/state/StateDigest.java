@@ -32,6 +32,7 @@ final class StateDigest {
     shardState
         .prepared()
         .forEach((txn, p) -> digest.add(txn).add(p.ts().packed()).add(p.part().hash()));
+    shardState.stages().all().forEach(stage -> digest.add(stage.receipt()).add(stage.written()));
     versions.tombstones().stream()
         .forEach(one -> digest.add(one.range()).add(one.ts().packed()).add(one.unswept()));
     versions.scan(

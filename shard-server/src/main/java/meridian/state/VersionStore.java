@@ -14,6 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import meridian.model.HiddenKeys;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -46,6 +47,7 @@ public final class VersionStore {
   private final StateReader flushed;
   private final ChangeJournal journal;
   private final RangeTombstones tombstones = new RangeTombstones();
+  private final StagedRows staged = new StagedRows(this);
 
   /// The active memtable, and the one that is being flushed. Each lists a key's versions newest
   /// first.
@@ -137,6 +139,7 @@ public final class VersionStore {
         .versions
         .within(range, false)
         .forEachRemaining(row -> rows.add(new SnapshotRow(row.getKey(), row.getValue())));
+    rows.removeIf(row -> HiddenKeys.contains(row.key()));
     return rows;
   }
 
@@ -163,6 +166,12 @@ public final class VersionStore {
   /// The applied range tombstones. Reads show their effect as ordinary deletions.
   public RangeTombstones tombstones() {
     return tombstones;
+  }
+
+  /// The stages. Reads show the rows of committed ones as ordinary versions, except through
+  /// [#history], [#oldestSince], [#latestSince] and [#wholeHistories].
+  public StagedRows staged() {
+    return staged;
   }
 
   /// About how many bytes wait to be flushed.
@@ -209,7 +218,28 @@ public final class VersionStore {
   boolean tryPut(VersionBlock block) {
     WriteBlock puts = block.puts();
     TimedBlock timed = block.timed();
-    if (mayHaveEarlierSince(puts, timed.oldest()) || !fresh.versions.tryPut(block)) {
+    return !mayHaveEarlierSince(puts, timed.oldest()) && tryPutNewest(block);
+  }
+
+  /// Adds a version of a hidden key, of which no watch or journal learns.
+  void putHidden(Key key, Version version) {
+    fresh.versions.put(key, version);
+    count(key, version, 1);
+  }
+
+  boolean tryPutHidden(VersionBlock block) {
+    boolean isPut = fresh.versions.tryPut(block);
+    if (isPut) {
+      count(block.puts().size(), block.puts().sizeBytes());
+    }
+    return isPut;
+  }
+
+  /// Like [#tryPut], for a caller that knows the versions to be the newest.
+  boolean tryPutNewest(VersionBlock block) {
+    WriteBlock puts = block.puts();
+    TimedBlock timed = block.timed();
+    if (!fresh.versions.tryPut(block)) {
       return false;
     }
     journal.written(timed.oldest(), timed.newest(), puts.size());
@@ -280,6 +310,13 @@ public final class VersionStore {
 
   /// Like [#latest], but ignores range tombstones.
   public Optional<Version> latestStored(Key key) {
+    return HiddenKeys.contains(key)
+        ? Optional.empty()
+        : staged.over(key, Timestamp.MAX, latestRaw(key));
+  }
+
+  /// Like [#latestStored], but ignores committed stages, and reads hidden keys too.
+  public Optional<Version> latestRaw(Key key) {
     List<Version> young = newestInMemory(key);
     return young.isEmpty()
         ? flushed.version(shard, key, Timestamp.MAX)
@@ -318,6 +355,11 @@ public final class VersionStore {
 
   /// Like [#asOf], but ignores range tombstones.
   public Optional<Version> storedAsOf(Key key, Timestamp at) {
+    return HiddenKeys.contains(key) ? Optional.empty() : staged.over(key, at, rawAsOf(key, at));
+  }
+
+  /// Like [#storedAsOf], but ignores committed stages, and reads hidden keys too.
+  Optional<Version> rawAsOf(Key key, Timestamp at) {
     return inMemoryAsOf(key, at).or(() -> flushedAsOf(key, at));
   }
 
@@ -379,7 +421,7 @@ public final class VersionStore {
   ///
   /// @throws meridian.storage.CorruptRecord if one of them is damaged
   public List<SnapshotRow> wholeHistories(KeyRange range, long bytesMax) {
-    KeyRange settled = range;
+    KeyRange settled = HiddenKeys.outside(range).stream().findFirst().orElse(KeyRange.NONE);
     for (Memtable table : List.of(fresh, flushing.orElse(fresh))) {
       var unflushed = table.versions.within(settled, false);
       if (unflushed.hasNext()) {
@@ -453,7 +495,8 @@ public final class VersionStore {
       // bounds those of the memtable that is being flushed.
       for (var rows = fresh.versions.within(range, false); rows.hasNext(); ) {
         Map.Entry<Key, List<Version>> row = rows.next();
-        if (!visitor.visit(row.getKey(), row.getValue().getFirst())) {
+        if (!HiddenKeys.contains(row.getKey())
+            && !visitor.visit(row.getKey(), row.getValue().getFirst())) {
           return;
         }
       }
@@ -482,17 +525,22 @@ public final class VersionStore {
       latestStored(key).ifPresent(newest -> visitor.visit(key, storedAsOf(key, at), newest));
       return;
     }
-    if (!range.isEmpty()) {
+    staged.scanOver(range, reverse, at, visitor);
+  }
 
-      new MergedScan(shard, flushed, reverse, at)
-          .run(
-              range,
-              fresh.versions.within(range, reverse),
-              flushing
-                  .map(f -> f.versions.within(range, reverse))
-                  .orElse(Collections.emptyIterator()),
-              visitor);
-    }
+  /// Like [#scanStored], but ignores committed stages, and reads hidden keys too.
+  ///
+  /// @return false if the visitor has stopped the scan
+  boolean scanRaw(KeyRange range, boolean reverse, Timestamp at, PastVisitor visitor) {
+    return range.isEmpty()
+        || new MergedScan(shard, flushed, reverse, at)
+            .run(
+                range,
+                fresh.versions.within(range, reverse),
+                flushing
+                    .map(f -> f.versions.within(range, reverse))
+                    .orElse(Collections.emptyIterator()),
+                visitor);
   }
 
   /// Visits the newest version of each key of a range in the memtables, in key order.
@@ -502,7 +550,7 @@ public final class VersionStore {
             range,
             fresh.versions.within(range, false),
             flushing.map(f -> f.versions.within(range, false)).orElse(Collections.emptyIterator()),
-            (key, then, newest) -> visitor.visit(key, newest));
+            (key, then, newest) -> HiddenKeys.contains(key) || visitor.visit(key, newest));
   }
 
   /// See [StateReader#sizes].

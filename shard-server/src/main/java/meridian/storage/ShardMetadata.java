@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import meridian.entry.Ballot;
 import meridian.entry.Electorate;
 import meridian.entry.LeaderlessState;
+import meridian.entry.Stage;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -56,7 +57,8 @@ public record ShardMetadata(
     long attachedSeal,
     long attachedSlot,
     Optional<ChainState> chain,
-    Optional<LeaderlessState> leaderless) {
+    Optional<LeaderlessState> leaderless,
+    List<Stage> stages) {
   /// The size of the field headers of an encoded read, write or participant.
   private static final long ELEMENT_OVERHEAD_BYTES = 16;
 
@@ -74,6 +76,7 @@ public record ShardMetadata(
     prepared = List.copyOf(prepared);
     floors = List.copyOf(floors);
     tombstones = List.copyOf(tombstones);
+    stages = List.copyOf(stages);
     resolved = Collections.unmodifiableSortedMap(new TreeMap<>(resolved));
   }
 
@@ -150,6 +153,7 @@ public record ShardMetadata(
     copy.attachedSlot = attachedSlot;
     copy.chain = chain;
     copy.leaderless = leaderless;
+    copy.stages = stages;
     return copy;
   }
 
@@ -175,6 +179,7 @@ public record ShardMetadata(
     private long attachedSlot;
     private Optional<ChainState> chain = Optional.empty();
     private Optional<LeaderlessState> leaderless = Optional.empty();
+    private List<Stage> stages = List.of();
 
     private Builder() {}
 
@@ -264,7 +269,8 @@ public record ShardMetadata(
           attachedSeal,
           attachedSlot,
           chain,
-          leaderless);
+          leaderless,
+          stages);
     }
   }
 }

@@ -56,8 +56,8 @@ public final class LockTable {
     Invariant.check(!parts.containsKey(part.txn()), "%s holds locks already", part.txn());
     parts.put(part.txn(), part);
     bytes += ShardMetadata.sizeBytes(part);
-    if (!part.deletedRanges().isEmpty()) {
-      deleters.put(part.txn(), part.deletedRanges());
+    if (!lockedRanges(part).isEmpty()) {
+      deleters.put(part.txn(), lockedRanges(part));
     }
     if (!(part.writes() instanceof WriteBlock block
         && blocks.tryAdd(new BlockLock(part.txn(), block)))) {
@@ -77,6 +77,13 @@ public final class LockTable {
     for (BatchedProgram program : part.programs()) {
       programs.computeIfAbsent(program.txn(), p -> new TreeSet<>()).add(part.txn());
     }
+  }
+
+  /// Returns the ranges that a part locks as a whole. The vote on a stage locks its span (rule
+  /// L45).
+  private static List<KeyRange> lockedRanges(TxnPart part) {
+    Optional<Write.Staged> stage = part.staged();
+    return stage.isPresent() ? List.of(stage.get().keys()) : part.deletedRanges();
   }
 
   public void remove(TxnId txn) {
@@ -165,7 +172,7 @@ public final class LockTable {
     for (BatchedProgram program : part.programs()) {
       note(programs.get(program.txn()), Key.EMPTY, found);
     }
-    part.deletedRanges().forEach(range -> holdersIn(range, found));
+    lockedRanges(part).forEach(range -> holdersIn(range, found));
     deletersOf(part, found);
     found.remove(part.txn());
     return found;

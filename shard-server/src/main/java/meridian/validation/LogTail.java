@@ -15,6 +15,7 @@ import meridian.entry.Decision;
 import meridian.entry.ImportBlock;
 import meridian.entry.LeaderlessState;
 import meridian.entry.LogEntry;
+import meridian.entry.Stage;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -27,6 +28,7 @@ import meridian.state.ProgramEffects;
 import meridian.state.RangeTombstones;
 import meridian.state.ReadTimestampFloors;
 import meridian.state.ShardState;
+import meridian.state.StagedRows;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.RangeTombstone;
@@ -66,6 +68,11 @@ public final class LogTail {
 
   /// Undecided transactions, applied or not: prepared in the log and without a decision in it.
   private final LockTable locks = new LockTable();
+
+  private final StageLocks stages;
+
+  /// For each unapplied installation of staged rows, the slot that its versions have.
+  private final NavigableMap<Long, Long> installSlots = new TreeMap<>();
 
   /// The transactions whose outcome is logged but not applied. A YES vote on a transaction that
   /// conflicts with one of them must not count on the fast path: the next leader may lack that
@@ -126,6 +133,7 @@ public final class LogTail {
       ShardState shardState, boolean fast, Collection<ShardMetadata.Prepared> prepared) {
     this.leaderless = shardState.leaderless();
     this.shardState = shardState;
+    this.stages = new StageLocks(shardState);
     this.ownership = shardState.ownership();
     this.hasLifetimes = shardState.hasLifetimes();
     this.ending = fast ? Optional.of(new LockTable()) : Optional.empty();
@@ -148,10 +156,12 @@ public final class LogTail {
         entries.put(p.part().txn(), entry);
         locks.add(p.part());
         tsMax = Timestamp.max(tsMax, p.ts());
+        stages.logged().voted(p.part());
       }
       case Command.OnePhase o -> {
         entries.put(o.part().txn(), entry);
         ending.ifPresent(table -> table.add(o.part()));
+        stages.logged().voted(o.part());
         write(o.part(), new Decision.Commit(o.ts(), o.inputs()), entry.slot());
       }
       case Command.CommitBatch batch -> throw batch.unexpected();
@@ -163,6 +173,8 @@ public final class LogTail {
         ending.ifPresent(table -> table.add(part));
         if (d.decision() instanceof Decision.Commit commit) {
           write(part, commit, entry.slot());
+        } else {
+          stages.logged().aborted(part);
         }
         return Optional.of(part);
       }
@@ -174,6 +186,12 @@ public final class LogTail {
         watermark = Timestamp.max(watermark, c.watermark());
         horizonSlot = Math.max(horizonSlot, c.horizonSlot());
         horizon = Timestamp.max(horizon, c.horizon());
+      }
+      case Command.OfStage step -> {
+        if (step instanceof Command.InstallStage rows) {
+          install(rows, entry.slot());
+        }
+        stages.appended(step, entry.slot());
       }
       case Command.Barrier b -> {}
       case Command.Configure c -> {}
@@ -187,6 +205,18 @@ public final class LogTail {
       case Command.Import i -> copy(i.rows(), entry.slot());
     }
     return Optional.empty();
+  }
+
+  private void install(Command.InstallStage step, long slot) {
+    Stage.Committed commit = stages.logged().get(step.stage()).committed().orElseThrow();
+    installSlots.put(slot, commit.slot());
+    if (!(step.rows() instanceof WriteBlock block
+        && writes.tryPut(VersionBlock.committed(block, commit.ts(), commit.slot())))) {
+      for (Write row : step.rows()) {
+        writes.put(row.key(), StagedRows.versionOf(row, commit));
+        hasLifetimes |= row.setsLifetime();
+      }
+    }
   }
 
   private void copy(List<Command.Import.Row> rows, long slot) {
@@ -229,6 +259,7 @@ public final class LogTail {
 
   private void write(TxnPart part, Decision.Commit commit, long slot) {
     Timestamp ts = commit.ts();
+    stages.logged().committed(part, ts, slot);
     tsMax = Timestamp.max(tsMax, ts);
     long floorBytes = ReadTimestampFloors.sizeBytes(part.reads());
     floorBytesBySlot.merge(slot, floorBytes, Long::sum);
@@ -271,6 +302,12 @@ public final class LogTail {
       }
     } else if (entry.command() instanceof Command.Import piece) {
       copies.applied(entry.slot(), piece.rows(), Command.Import.Row::key);
+    } else if (entry.command() instanceof Command.OfStage step) {
+      stages.applied(step);
+      if (step instanceof Command.InstallStage installed) {
+        long slot = Objects.requireNonNull(installSlots.remove(entry.slot()));
+        writes.applied(slot, installed.rows(), Write::key);
+      }
     }
   }
 
@@ -285,7 +322,7 @@ public final class LogTail {
     tombstones.removeIf(tombstone -> tombstone.slot() <= slot);
     floorBytesUnapplied -= Objects.requireNonNullElse(floorBytesBySlot.remove(slot), 0L);
     part.programs().forEach(program -> ranPrograms.remove(program.txn(), slot));
-    writes.applied(slot, part.writes(), Write::key);
+    writes.applied(slot, part.staged().isPresent() ? List.of() : part.writes(), Write::key);
     if (!damagedCounters.isEmpty()) {
       damagedCounters.keySet().removeIf(key -> !writes.containsKey(key));
     }
@@ -515,6 +552,7 @@ public final class LogTail {
   /// outdated.
   public boolean isUnsettled(KeyRange range) {
     return locks.writesIn(range)
+        || stages.isCommittingIn(range)
         || writes.hasAnyIn(range)
         || (!tombstones.isEmpty()
             && tombstones.stream().anyMatch(tombstone -> tombstone.range().overlaps(range)));
@@ -569,6 +607,10 @@ public final class LogTail {
 
   public long bytes() {
     return bytes;
+  }
+
+  public StageLocks stages() {
+    return stages;
   }
 
   public LockTable locks() {

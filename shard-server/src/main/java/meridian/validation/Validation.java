@@ -1,13 +1,17 @@
 package meridian.validation;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
+import meridian.model.HiddenKeys;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.model.WriteBlock;
 import meridian.state.ShardState;
 import meridian.storage.Version;
 import meridian.wire.BadMessage;
@@ -16,6 +20,12 @@ import meridian.wire.ProgramCodec;
 /// Checks whether a part can be prepared at the end of a log: its reads are still current, and its
 /// additions and programs can be executed (rules S1, L3, B2). It does not check for lock conflicts.
 public final class Validation {
+  public static final AbortReason HIDDEN =
+      AbortReason.of(
+          AbortReason.Kind.INVALID,
+          "the prefix %s is reserved for large transactions: use another key"
+              .formatted(HiddenKeys.ALL.start()));
+
   private Validation() {}
 
   /// The result of validating a part's reads.
@@ -43,6 +53,9 @@ public final class Validation {
   /// @return empty while some ranges remain to be scanned
   /// @throws meridian.storage.CorruptRecord if a version that validation reads is damaged
   public static Optional<Result> step(TxnPart part, RangeValidation ranges, LogTail tail) {
+    if (part.staged().isPresent()) { // Its blocks were validated, and have been locked since.
+      return Optional.of(new Result(Timestamp.ZERO, Optional.empty()));
+    }
     if (part.isolation().isSnapshot()) {
       return Optional.of(new Result(Timestamp.ZERO, overwritten(part, tail)));
     }
@@ -132,6 +145,12 @@ public final class Validation {
 
   /// Returns an abort reason if one of the part's additions or programs cannot be executed.
   public static Optional<AbortReason> checkWrites(TxnPart part, LogTail tail) {
+    List<Write> singles = Write.ofSingleKeys(part.writes());
+    if (singles instanceof WriteBlock block
+        ? block.firstIn(HiddenKeys.ALL).isPresent()
+        : Loops.any(singles, write -> HiddenKeys.contains(write.key()))) {
+      return Optional.of(HIDDEN);
+    }
     for (BatchedProgram program : part.programs()) {
       try {
         var _ = ProgramCodec.decode(program.code());
@@ -150,14 +169,17 @@ public final class Validation {
       if (write instanceof Write.Add add) {
         var before = tail.latest(add.key()).flatMap(Version::value);
         if (ShardState.sum(before, add.delta()).isEmpty()) {
-          return Optional.of(
-              AbortReason.at(
-                  AbortReason.Kind.INVALID,
-                  add.key(),
-                  "the value is no decimal number, or the sum does not fit 64 bits"));
+          return Optional.of(notASum(add.key()));
         }
       }
     }
     return Optional.empty();
+  }
+
+  public static AbortReason notASum(Key key) {
+    return AbortReason.at(
+        AbortReason.Kind.INVALID,
+        key,
+        "the value is no decimal number, or the sum does not fit 64 bits");
   }
 }

@@ -19,9 +19,9 @@ public final class VoteTimestamps {
       TxnPart part, Timestamp above, ReadTimestampFloors floors, LogTail tail) {
     Timestamp floor = Timestamp.max(above, tail.closedTimestamp());
     floor = Timestamp.max(floor, part.snapshot());
-    if (!part.deletedRanges().isEmpty()) {
+    if (!part.deletedRanges().isEmpty() || part.staged().isPresent()) {
       // The log's largest timestamp bounds every version and read in the deleted ranges, so no scan
-      // is needed (rule X12).
+      // is needed (rules X12, L45).
       floor = Timestamp.max(floor, tail.tsMax());
     }
     boolean isUntouched =

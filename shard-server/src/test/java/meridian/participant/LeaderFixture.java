@@ -60,6 +60,7 @@ import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogArchive;
+import meridian.storage.SnapshotRow;
 import meridian.storage.StateExtent;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.WireRecordFormat;
@@ -190,6 +191,11 @@ public final class LeaderFixture {
 
   public ShardState shardState() {
     return replica().shardState();
+  }
+
+  /// Returns the flushed versions of some keys.
+  public List<SnapshotRow> stored(KeyRange keys) {
+    return state.piece(SHARD, keys, Timestamp.MAX, Long.MAX_VALUE).rows();
   }
 
   public Log log() {

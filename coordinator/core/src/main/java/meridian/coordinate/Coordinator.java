@@ -571,6 +571,7 @@ public final class Coordinator implements Node {
       case CoordinatorMessage.ReadTooOld m -> fetches.on(m, from, now, out);
       case CoordinatorMessage.ChangesReply m -> watches.on(m, from, now, out);
       case CoordinatorMessage.ChangesRefused m -> watches.on(m, from, now, out);
+      case CoordinatorMessage.FromStage m -> {}
       case CoordinatorMessage.MapReply m -> router.learn(m.map());
     }
   }

@@ -111,6 +111,9 @@ final class LeaderlessModeSwitch {
     if (resharding.mayRemap()) {
       return Optional.of(LeaderlessObstacle.MIGRATION);
     }
+    if (!voter.tail().stages().isEmpty()) {
+      return Optional.of(LeaderlessObstacle.LARGE_TRANSACTION);
+    }
     if (now.monotonicMicros() < busyUntilMicros) {
       return Optional.of(LeaderlessObstacle.CONTENTION);
     }

@@ -8,6 +8,9 @@ public enum LeaderlessObstacle {
   DISK_SPACE,
   /// A split or merge is due or under way.
   MIGRATION,
+  /// A transaction has a stage, whose locks only the leader knows (rule L53).
+  LARGE_TRANSACTION,
+
   /// Many keys have concurrent writers, or more requests need the leader than it can claim.
   CONTENTION,
   /// The members are changing, or one of them has lost its votes.

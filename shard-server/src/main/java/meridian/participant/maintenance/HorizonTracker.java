@@ -121,10 +121,11 @@ public final class HorizonTracker {
     long before = now.monotonicMicros() - 1_000 * settings.txnMillisMax();
     Timestamp oldest = Timestamp.min(oldest(clock, now), protectedFrom);
     long slot = shardState.horizonSlot();
+    long staged = shardState.stages().slotFirst(); // See rule L50.
     // Do not start from this replica's own horizon: a repair may have raised it, while other
     // replicas still have those versions.
     Timestamp ts = Timestamp.ZERO;
-    for (Map.Entry<Long, Sample> entry : samples.entrySet()) {
+    for (Map.Entry<Long, Sample> entry : samples.headMap(staged).entrySet()) {
       Sample sample = entry.getValue();
       if (sample.micros() >= before || sample.ctsMax().isAfter(oldest)) {
         break;

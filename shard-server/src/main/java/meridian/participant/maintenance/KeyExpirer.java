@@ -96,6 +96,13 @@ public final class KeyExpirer implements LeaderTask {
       committed(done.part(), done.ts());
     } else if (entry.command() instanceof Command.Decide(var _, Decision.Commit commit)) {
       committed(settled.orElseThrow(), commit.ts());
+    } else if (entry.command() instanceof Command.InstallStage step) {
+      for (Write row : Write.unlessBlock(step.rows())) {
+        voter
+            .tail()
+            .unapplied(row.key())
+            .ifPresent(last -> note(row.key(), last.lifetime(), last.ts()));
+      }
     } else if (entry.command() instanceof Command.Remap) {
       deadlines.rescan();
     }
@@ -241,7 +248,7 @@ public final class KeyExpirer implements LeaderTask {
   /// expiry indefinitely.
   private boolean reserveIfLocked(Key key, Timestamp clock) {
     TxnPart alone = deletion(reserved.getOrDefault(key, newId(clock)), List.of(key), clock);
-    boolean isLocked = !voter.tail().locks().conflicts(alone).isEmpty();
+    boolean isLocked = voter.isLocked(alone);
     if (isLocked) {
       reserved.put(key, alone.txn());
       voter.reserve(alone);

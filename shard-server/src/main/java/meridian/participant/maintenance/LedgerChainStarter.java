@@ -80,6 +80,9 @@ public final class LedgerChainStarter implements LeaderTask {
     return group.mayPropose()
         && group.hasMemoryForWrites()
         && group.blockingFullDisks().isEmpty()
+        // The rows of a committed stage get their records when they are installed (rule L55).
+        && !shardState.stages().areInstallingIn(KeyRange.ALL)
+        && !voter.tail().stages().isCommittingIn(KeyRange.ALL)
         && shardState.isComplete()
         && shardState.slot() >= slotLogged;
   }

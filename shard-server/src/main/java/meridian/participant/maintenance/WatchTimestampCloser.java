@@ -101,7 +101,9 @@ public final class WatchTimestampCloser {
     }
     for (Write write : part.writes()) {
       for (RangeMaxima<Boolean> keys : watched.values()) {
-        if (write instanceof Write.DeleteRange || keys.at(write.key())) {
+        if (write instanceof Write.DeleteRange
+            || write instanceof Write.Staged
+            || keys.at(write.key())) {
           return true;
         }
       }

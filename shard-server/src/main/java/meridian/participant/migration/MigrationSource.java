@@ -153,7 +153,7 @@ final class MigrationSource {
                   end(map.withdrawn(), out);
                 } else if (awaitsTarget) {
                   probeTarget(migrations, clock, now, out);
-                } else if (group.hasGaps()) {
+                } else if (group.hasGaps() || isStaged(plan.keys())) {
                   pause(now, out);
                 } else if (mayOffer(plan)) {
                   offer(map, plan, clock, now, out);
@@ -318,8 +318,13 @@ final class MigrationSource {
     }
   }
 
-  /// Keeps the keys here while the state has a gap. A returning member would discard its intact
-  /// copy of keys that have migrated meanwhile (rule M32).
+  /// Whether a stage has keys that would migrate (rule L51).
+  private boolean isStaged(KeyRange keys) {
+    return voter.tail().stages().logged().overlap(keys) || shardState.stages().overlap(keys);
+  }
+
+  /// Keeps the keys here while they are staged, or the state has a gap. A returning member would
+  /// discard its intact copy of keys that have migrated meanwhile (rule M32).
   private void pause(Now now, Effects out) {
     if (isClosed) {
       offer = Optional.empty();

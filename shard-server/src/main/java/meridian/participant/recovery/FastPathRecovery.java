@@ -82,13 +82,14 @@ public final class FastPathRecovery {
       case Command.Remap r -> {}
       case Command.Import i -> {}
       case Command.OfLedger _, Command.OfLeaderless _ -> {}
-      case Command.Sweep _, Command.ByReference _ -> {}
+      case Command.Sweep _, Command.ByReference _, Command.OfStage _ -> {}
     }
   }
 
   private void raise(TxnPart part, Timestamp ts) {
     part.reads().forEach(read -> floors.raise(read.range(), ts));
     part.deletedRanges().forEach(range -> floors.raise(range, ts));
+    part.staged().ifPresent(stage -> floors.raise(stage.keys(), ts));
   }
 
   /// Returns the transactions to prepare, each at exactly the timestamp of its votes.

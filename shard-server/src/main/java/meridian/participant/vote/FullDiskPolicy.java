@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
+import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.SqlSpace;
 import meridian.model.UserSpace;
@@ -53,6 +56,18 @@ public final class FullDiskPolicy {
       }
     }
     return bytes <= BOOKKEEPING_BYTES_MAX;
+  }
+
+  /// Returns why a shard refuses the writes that it does not admit.
+  public static AbortReason reason(ShardId shard, List<NodeId> full) {
+    String nodes = full.stream().map(NodeId::toString).collect(Collectors.joining(" and of "));
+    return AbortReason.of(
+        AbortReason.Kind.OVERLOADED,
+        "the disk of "
+            + nodes
+            + " is full, and "
+            + shard
+            + " takes nothing but deletions: free some space there, or delete keys");
   }
 
   private static boolean isBookkeeping(Write.Put put) {

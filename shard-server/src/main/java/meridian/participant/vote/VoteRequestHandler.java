@@ -2,7 +2,6 @@ package meridian.participant.vote;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
@@ -124,7 +123,7 @@ public final class VoteRequestHandler {
     }
     List<NodeId> full = group.blockingFullDisks();
     if (!full.isEmpty() && !FullDiskPolicy.admits(shard, part.writes())) {
-      leading.refuse(part, diskFullReason(full), out);
+      leading.refuse(part, FullDiskPolicy.reason(shard, full), out);
     } else if (group.log().slotLast() - shardState.slot() > settings.unappliedMax()) {
       busy(part, from, "the shard has too much work in progress", out);
     } else if (!group.hasMemoryForEntries()) {
@@ -188,17 +187,6 @@ public final class VoteRequestHandler {
                                 shard + " does not own it: another shard does")));
   }
 
-  private AbortReason diskFullReason(List<NodeId> full) {
-    String nodes = full.stream().map(NodeId::toString).collect(Collectors.joining(" and of "));
-    return AbortReason.of(
-        AbortReason.Kind.OVERLOADED,
-        "the disk of "
-            + nodes
-            + " is full, and "
-            + shard
-            + " takes nothing but deletions: free some space there, or delete keys");
-  }
-
   /// Votes as the leader. A transaction that waits for a lock is answered later.
   public void vote(
       Voter leading, ParticipantMessage.PrepareTxn m, NodeId from, Timestamp clock, Effects out) {
@@ -210,7 +198,7 @@ public final class VoteRequestHandler {
             part,
             from,
             "too many transactions wait for locks of the shard, its undecided ones are too large,"
-                + " or its range deletions are not swept yet",
+                + " or its range deletions or large transactions are not stored yet",
             out);
       }
       if (PrepareTimeReads.readsAtVote(part)) {

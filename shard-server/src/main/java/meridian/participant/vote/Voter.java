@@ -65,6 +65,7 @@ public final class Voter {
   private final LeaderlessClaims claims;
   private final TombstoneSweeper sweeper;
   private final GroupWriter writer;
+  private final StageInstaller installer;
 
   /// The transactions that wait for a lock (rule L5), each listed once and indexed by the locks
   /// that it requests.
@@ -113,10 +114,15 @@ public final class Voter {
         new LeaderlessClaims(group, this, new UnloggedVoteValidator(shardState, tail, floors));
     this.bulkWrites = new BulkWriteThrottle(settings);
     this.sweeper = new TombstoneSweeper(group, shardState, this);
+    this.installer = new StageInstaller(group, shardState, this);
   }
 
   public TombstoneSweeper sweeper() {
     return sweeper;
+  }
+
+  public StageInstaller installer() {
+    return installer;
   }
 
   public LeaderlessClaims claims() {
@@ -173,6 +179,11 @@ public final class Voter {
     return closed.contains(key);
   }
 
+  /// Whether any of some keys is about to be handed off.
+  public boolean isClosed(KeyRange keys) {
+    return closed.overlaps(keys);
+  }
+
   private boolean touchesClosedKeys(TxnPart part) {
     return !closed.isEmpty() && part.keys().anyMatch(closed::overlaps);
   }
@@ -221,6 +232,13 @@ public final class Voter {
         return refuse(part, AbortReason.isOver(program.txn()), out);
       }
     }
+    Optional<AbortReason> ofStages = StageVotes.complaint(part, tail.stages(), group);
+    if (ofStages.isPresent()) {
+      return refuse(part, ofStages.get(), out);
+    }
+    if (isBehindStageCommit(part)) {
+      return Answer.FULL;
+    }
     RangeValidation ranges = begun.orElseGet(() -> new RangeValidation(part, settings.budgets()));
     Optional<Validation.Result> validated = Validation.step(part, ranges, tail);
     Answer answer =
@@ -256,6 +274,11 @@ public final class Voter {
               }
             });
     reservations.blockersOf(part, clock).forEach(obstacles::putIfAbsent);
+    if (part.staged().isPresent()) {
+      // Its blocks hold their locks already, so only others' votes on their reads can be in its
+      // way.
+      obstacles.keySet().removeIf(txn -> tail.undecided(txn).isEmpty() || isStaged(txn));
+    }
     if (!obstacles.isEmpty()) {
       return waitOrDie(part, obstacles, out);
     }
@@ -280,6 +303,9 @@ public final class Voter {
     if (inputs.isEmpty()) {
       return refuse(part, PrepareTimeReads.inputsTooLarge(part), out);
     }
+    if (part.staged().isEmpty() && !installer.makeWayFor(part.writes(), out)) {
+      return Answer.FULL;
+    }
     Timestamp ts = timestampFor(part, reads.above());
     // Cast no fast vote until the end of a leaderless period is applied. A new leader whose log
     // lacks that end would not recover the vote (rule O16).
@@ -297,6 +323,25 @@ public final class Voter {
       group.markSentToElectors(slot);
     }
     return Answer.VOTED;
+  }
+
+  /// Whether a part must wait until a stage's commit is applied, since the log tail lacks its rows.
+  private boolean isBehindStageCommit(TxnPart part) {
+    return !tail.stages().isEmpty()
+        && part.staged().isEmpty()
+        && part.keys().anyMatch(tail.stages()::isCommittingIn);
+  }
+
+  private boolean isStaged(TxnId txn) {
+    return pending(txn).flatMap(TxnPart::staged).isPresent();
+  }
+
+  /// Whether a transaction or a stage has locked a key that the leader itself wants to write.
+  public boolean isLocked(TxnPart own) {
+    return !tail.locks().conflicts(own).isEmpty()
+        || tail.stages().lockedAmong(own.writes()).isPresent()
+        || isBehindStageCommit(own)
+        || Loops.any(own.writes(), write -> installer.isPending(write.key()));
   }
 
   /// Returns whether a key belongs to a lease, whose end no turn may delay.
@@ -318,6 +363,7 @@ public final class Voter {
         && !part.isolation().isSnapshot()
         && part.deletedRanges().isEmpty()
         && ts.equals(part.ts())
+        && tail.stages().allowsFastVote(part)
         && group.barrierChosen()
         && tail.isOver(part);
   }
@@ -340,11 +386,16 @@ public final class Voter {
   /// prevents deadlocks across shards. It also waits for its own earlier attempt. A single-shard
   /// program always waits, since it holds no locks that others could wait for (rule Q9).
   private Answer waitOrDie(TxnPart part, NavigableMap<TxnId, Key> obstacles, Effects out) {
+    // Nothing waits for a stage's vote, which may therefore wait for anything (rule L44).
+    if (part.staged().isPresent()) {
+      return enqueue(part);
+    }
     boolean holdsNothing = part.hasPrograms() && part.isOnlyParticipant();
     for (Map.Entry<TxnId, Key> obstacle : obstacles.entrySet()) {
       TxnId other = obstacle.getKey();
       boolean mayWait =
           holdsNothing || part.txn().isOlderThan(other) || part.txn().isSameTransaction(other);
+      mayWait &= !isStaged(other);
       if (!mayWait) {
         return refuse(part, AbortReason.heldBy(obstacle.getValue(), other), out);
       }
@@ -511,6 +562,11 @@ public final class Voter {
       validations.deleted(new RangeTombstone(range, ts, group.log().slotLast()));
     }
     part.reads().forEach(read -> floors.raise(read.range(), ts));
+    if (part.staged().isPresent()) {
+      KeyRange span = part.staged().get().keys();
+      floors.raise(span, ts);
+      validations.deleted(new RangeTombstone(span, ts, group.log().slotLast()));
+    }
   }
 
   public boolean hasManyFloors() {

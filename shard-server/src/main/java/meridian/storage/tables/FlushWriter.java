@@ -8,6 +8,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.entry.Parcel;
 import meridian.ledger.format.Encoder;
+import meridian.model.HiddenKeys;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -61,7 +62,7 @@ final class FlushWriter {
     List<KeyRange> keys =
         switch (flush.effect()) {
           case Effect.Settles settles -> settles.trimmed();
-          case Effect.Attaches attaches -> List.of(attaches.parcel().keys());
+          case Effect.Attaches attaches -> HiddenKeys.outside(attaches.parcel().keys());
           case Effect.Keeps _, Effect.Seals _, Effect.Replaces _, Effect.Erases _ -> List.of();
           case Effect.DeclaresGaps _, Effect.Supplements _ -> List.of();
         };
@@ -173,7 +174,10 @@ final class FlushWriter {
         .forEach(row -> row.versions().forEach(version -> rows.add(Row.of(row.key(), version))));
     rows.sort(Row.ORDER);
     RowSet stored =
-        source.rows(Space.VERSIONS).within(RowSpan.of(seal.parcel().keys()), runs::clip);
+        source
+            .rows(Space.VERSIONS)
+            .within(RowSpan.of(seal.parcel().keys()), runs::clip)
+            .without(RowSpan.of(HiddenKeys.ALL), runs::clip);
     return new StoredParcel(seal.parcel(), stored.with(number, table(rows, false)));
   }
 
@@ -287,7 +291,10 @@ final class FlushWriter {
               flush.rows().stream().map(SnapshotRow::key),
               flush.bulkRows().stream().flatMap(VersionBlock::keys));
       Stream.concat(
-              keys.sorted().gather(Gatherers.windowFixed(KEYS_PER_PAGE)), Stream.of(List.<Key>of()))
+              keys.filter(key -> !HiddenKeys.contains(key))
+                  .sorted()
+                  .gather(Gatherers.windowFixed(KEYS_PER_PAGE)),
+              Stream.of(List.<Key>of()))
           .map(page -> Encoder.encode(to -> to.list(page, (key, _) -> to.key(key))))
           .forEachOrdered(
               page -> pages.add(record(RowKeys.ofPage(flush.tables().slot(), pages.size()), page)));

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import meridian.model.HiddenKeys;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
@@ -46,6 +47,7 @@ public final class ShardSizeScanner {
     List<Run> runs =
         new RowSet(store.versionRuns(shard), List.of())
             .within(RowSpan.of(keys), reader::clip)
+            .without(RowSpan.of(HiddenKeys.ALL), reader::clip)
             .runs();
     long bytes = Loops.sum(runs, Run::bytes);
     var counter = new LiveSizeCounter();
@@ -99,6 +101,10 @@ public final class ShardSizeScanner {
     void read(RowCursor rows, long bytesMin) {
       for (Optional<Row> next = rows.next(); next.isPresent(); next = rows.next()) {
         Row row = next.get();
+        if (HiddenKeys.contains(row.key())) {
+          skipTo(HiddenKeys.ALL.end());
+          return;
+        }
         boolean isNewest = rest.contains(row.key());
         if (isNewest && bytes >= bytesMin) {
           return;

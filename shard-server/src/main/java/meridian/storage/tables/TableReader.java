@@ -11,6 +11,7 @@ import java.util.function.Function;
 import meridian.entry.Parcel;
 import meridian.ledger.format.ArchivedBlock;
 import meridian.ledger.format.Decoder;
+import meridian.model.HiddenKeys;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
@@ -154,7 +155,10 @@ public class TableReader implements StateReader {
   @Override
   public RangeSizes sizes(ShardId shard, KeyRange range) {
     List<Run> within =
-        new RowSet(versionRuns(shard), List.of()).within(RowSpan.of(range), runs::clip).runs();
+        new RowSet(versionRuns(shard), List.of())
+            .within(RowSpan.of(range), runs::clip)
+            .without(RowSpan.of(HiddenKeys.ALL), runs::clip)
+            .runs();
     return new RangeSizes(
         within.isEmpty()
             ? List.of()

@@ -3,6 +3,7 @@ package meridian.watch.replica;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.commit.ParticipantMessage.ChangesRequest;
+import meridian.entry.Stage;
 import meridian.model.Change;
 import meridian.model.ChangeCursor;
 import meridian.model.ChangePage;
@@ -79,6 +80,14 @@ final class Subscription {
     for (ShardMetadata.Prepared undecided : state.prepared().values()) {
       if (!undecided.ts().isAfter(resolved) && Write.anyIn(undecided.part().writes(), range())) {
         resolved = before(undecided.ts());
+      }
+    }
+    for (Stage stage : state.stages().all()) { // The index learns of rows as they are installed.
+      if (stage.phase() instanceof Stage.Committed commit
+          && !commit.ts().isAfter(resolved)
+          && index.after().isBefore(ChangeCursor.after(commit.ts()))
+          && stage.written().overlaps(range())) {
+        resolved = before(commit.ts());
       }
     }
     return resolved;

@@ -40,6 +40,7 @@ import meridian.shard.ShardReplica;
 import meridian.shard.TransferFixture;
 import meridian.shard.TransferFixture.Letter;
 import meridian.shard.Tuning;
+import meridian.simulate.kernel.Machine;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 
@@ -71,7 +72,7 @@ public final class LeaderlessFixture {
     assertTrue(net.leads(A));
   }
 
-  static LeaderlessFixture inPeriod(int replicas) {
+  public static LeaderlessFixture inPeriod(int replicas) {
     return inPeriod(replicas, Tuning.DEFAULT);
   }
 

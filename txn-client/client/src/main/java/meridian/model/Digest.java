@@ -74,6 +74,7 @@ public final class Digest {
       case Write.DeleteRange range -> add(20).add(range.keys());
       case Write.Add add -> add(3).add(add.key()).add(add.delta());
       case Write.Computed computed -> add(4).add(computed.key());
+      case Write.Staged staged -> add(21).add(staged.stage()).add(staged.hash()).add(staged.keys());
     };
   }
 

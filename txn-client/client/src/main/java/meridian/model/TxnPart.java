@@ -1,6 +1,7 @@
 package meridian.model;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Internal: the part of a transaction on which one participant shard votes. The part carries a
@@ -187,9 +188,14 @@ public record TxnPart(
         && !Loops.any(
             Write.unlessBlock(writes),
             write ->
-                write instanceof Write.DeleteRange
+                (write instanceof Write.DeleteRange || write instanceof Write.Staged)
                     ? !range.covers(write.keys())
                     : !range.contains(write.key()));
+  }
+
+  /// Returns the stage that this part commits, if any.
+  public Optional<Write.Staged> staged() {
+    return Write.staged(writes);
   }
 
   /// Returns the ranges that this part deletes.

@@ -1,6 +1,7 @@
 package meridian.model;
 
 import java.util.List;
+import java.util.Optional;
 
 /// Internal: a transaction's change to one key, or its deletion of a range.
 public sealed interface Write {
@@ -39,6 +40,31 @@ public sealed interface Write {
   /// A write that the part's programs determine: they set the key, delete it or leave it unchanged.
   record Computed(Key key) implements Write {}
 
+  /// All writes of a stage, and the only write of its part (rule L45).
+  ///
+  /// @param blocks the number of the stage's last block
+  /// @param hash identifies the log entries of its blocks
+  /// @param keys the smallest range around all that the stage reads and writes
+  /// @param deleted the ranges that the stage deletes
+  record Staged(TxnId stage, int blocks, long hash, KeyRange keys, List<KeyRange> deleted)
+      implements Write {
+    public Staged {
+      deleted = List.copyOf(deleted);
+    }
+
+    @Override
+    public Key key() {
+      return keys.start();
+    }
+  }
+
+  /// Returns the stage that the writes of a part consist of, if they do.
+  static Optional<Staged> staged(List<Write> writes) {
+    return writes.size() == 1 && writes.getFirst() instanceof Staged staged
+        ? Optional.of(staged)
+        : Optional.empty();
+  }
+
   /// Returns an unmodifiable copy. A [WriteBlock] remains one.
   static List<Write> copyOf(List<Write> writes) {
     return writes instanceof WriteBlock ? writes : List.copyOf(writes);
@@ -66,19 +92,25 @@ public sealed interface Write {
 
   /// Whether any of the writes needs disk space. A full store still accepts deletions.
   static boolean needRoom(List<Write> writes) {
-    return writes.stream()
-        .anyMatch(write -> !(write instanceof Delete || write instanceof DeleteRange));
+    return Loops.any(
+        writes,
+        write ->
+            !(write instanceof Delete || write instanceof DeleteRange || write instanceof Staged));
   }
 
   /// Returns the ranges that the given writes delete.
   static List<KeyRange> deletedRanges(List<Write> writes) {
+    Optional<Staged> staged = staged(writes);
+    if (staged.isPresent()) {
+      return staged.get().deleted();
+    }
     int count = rangeCount(writes);
     return count == 0 ? List.of() : writes.subList(0, count).stream().map(Write::keys).toList();
   }
 
   /// Returns the single-key writes of a list, omitting its range deletions.
   static List<Write> ofSingleKeys(List<Write> writes) {
-    int count = rangeCount(writes);
+    int count = staged(writes).isPresent() ? 1 : rangeCount(writes);
     return count == 0 ? writes : writes.subList(count, writes.size());
   }
 
@@ -103,6 +135,9 @@ public sealed interface Write {
       case DeleteRange range -> range.key().size() + range.keys().end().map(Key::size).orElse(0);
       case Add add -> add.key().size() + Long.BYTES;
       case Computed computed -> computed.key().size();
+      case Staged staged ->
+          new DeleteRange(staged.keys()).sizeBytes()
+              + (int) Loops.sum(staged.deleted(), keys -> new DeleteRange(keys).sizeBytes());
     };
   }
 }

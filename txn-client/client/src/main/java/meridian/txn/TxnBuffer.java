@@ -487,8 +487,8 @@ public final class TxnBuffer {
       case Write.Put put -> Optional.of(new Entry(key, put.value(), Optional.empty()));
       case Write.Delete delete -> Optional.empty();
       case Write.DeleteRange range -> Optional.empty();
-      case Write.Computed computed ->
-          throw new IllegalStateException("only programs can compute writes: " + computed);
+      case Write.Computed _, Write.Staged _ ->
+          throw new IllegalStateException("not a write of a client: " + own);
       case Write.Add add -> {
         long total = sum(key, number(key, row.map(Row::value)), add.delta());
         yield Optional.of(new Entry(key, Value.number(total), Optional.empty()));

@@ -148,6 +148,7 @@ public final class ModelCodec {
       case Write.Add add -> out.signedAlways(3, add.delta());
       case Write.Delete delete -> out.flag(4, true);
       case Write.Computed computed -> out.flag(5, true);
+      case Write.Staged staged -> out.message(21, staged, StageCodec::receipt);
     }
   }
 
@@ -159,6 +160,7 @@ public final class ModelCodec {
       case 4 -> present(in, 4, new Write.Delete(key));
       case 5 -> present(in, 5, new Write.Computed(key));
       case 20 -> new Write.DeleteRange(in.message(20, ModelCodec::range));
+      case 21 -> in.message(21, StageCodec::receipt);
       case 6 ->
           in.message(
               6, LifetimeCodec.expiring((value, lifetime) -> new Write.Put(key, value, lifetime)));

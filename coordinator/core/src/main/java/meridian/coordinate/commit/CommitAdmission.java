@@ -15,6 +15,7 @@ import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -290,6 +291,9 @@ public final class CommitAdmission {
   }
 
   private static Optional<Complaint> complaint(ClientMessage.Commit m) {
+    if (Loops.any(Write.unlessBlock(m.writes()), Write.Staged.class::isInstance)) {
+      return Optional.of(Complaint.invalid("this coordinator commits no stages"));
+    }
     Optional<Complaint> ofRanges = RangeDeletionChecks.complaint(m);
     if (ofRanges.isPresent()) {
       return ofRanges;

@@ -121,6 +121,7 @@ public final class TxnFormats {
       case Write.Delete delete -> out.u8(2).key(delete.key());
       case Write.Add add -> out.u8(3).key(add.key()).i64(add.delta());
       case Write.Computed computed -> out.u8(4).key(computed.key());
+      case Write.Staged staged -> throw new IllegalArgumentException("not federated: " + staged);
       case Write.Put _, Write.DeleteRange _ ->
           throw new IllegalArgumentException("not supported in a federation: " + write);
     }

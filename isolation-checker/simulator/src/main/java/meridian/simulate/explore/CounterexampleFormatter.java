@@ -116,6 +116,7 @@ final class CounterexampleFormatter {
       case Command.ClaimTxn claim -> "Claim(" + name(claim.txn()) + ")";
       case Command.OfLeaderless step -> step.getClass().getSimpleName();
       case Command.OfLedger step -> step.getClass().getSimpleName();
+      case Command.OfStage s -> s.getClass().getSimpleName() + "(" + s.stage() + ")";
       case Command.Sweep s -> "Sweep(" + s.keys().size() + ")";
       case Command.ByReference step -> step.getClass().getSimpleName();
       case Command.Import i -> "Import(" + i.rows().size() + ")";

@@ -317,7 +317,7 @@ public final class OutcomeOracle implements Observer, ClientOutcomeChecks {
       case Command.Configure configure -> {}
       case Command.Import _, Command.ByReference _ -> {}
       case Command.OfLedger _, Command.OfLeaderless _ -> {}
-      case Command.Sweep sweep -> {}
+      case Command.Sweep _, Command.OfStage _ -> {}
       case Command.Remap remap -> hasMigrations = true;
       case Command.ClosedTimestamp limit -> {}
     }

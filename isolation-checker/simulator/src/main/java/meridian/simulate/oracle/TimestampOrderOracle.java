@@ -91,7 +91,7 @@ final class TimestampOrderOracle {
       case Command.Configure configure -> {}
       case Command.Import _, Command.ByReference _ -> {}
       case Command.OfLedger _, Command.OfLeaderless _ -> {}
-      case Command.Sweep sweep -> {}
+      case Command.Sweep _, Command.OfStage _ -> {}
       case Command.Remap(ShardMap map) -> remapped(id, shard, map);
       case Command.ClosedTimestamp limit -> shard.limit = Timestamp.max(shard.limit, limit.limit());
     }

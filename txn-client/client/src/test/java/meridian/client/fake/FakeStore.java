@@ -288,7 +288,7 @@ public final class FakeStore {
             case Write.Put put -> Optional.of(put.value());
             case Write.Delete delete -> Optional.empty();
             case Write.DeleteRange range -> throw new AssertionError(range);
-            case Write.Computed computed -> throw new AssertionError(computed);
+            case Write.Computed _, Write.Staged _ -> throw new AssertionError(write);
             case Write.Add add -> total(add);
           };
       versions
