@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import meridian.bench.BenchmarkException;
 import meridian.bench.Progress;
 import meridian.bench.suite.LargeDataBench;
+import meridian.bench.suite.LargeFaultsBench;
 import meridian.exit.ExitCode;
 import meridian.model.Limits;
 import meridian.terminal.DurationConverter;
@@ -22,18 +25,24 @@ import picocli.CommandLine.Option;
     description = {
       "Measures one server whose data is not in memory, and its restart after kill -9.",
       "",
-      "Loads a new server, which splits its shard as it grows and keeps evicting its own state from the page cache. Then measures random reads and writes. Needs free disk space of three times the data."
+      "Loads a new server, which splits its shard as it grows and keeps evicting its own state from the page cache. Then measures random reads and writes. Needs free disk space of three times the data.",
+      "",
+      "With --faults, it instead loads three replicated servers with random keys. Meanwhile it kills two, damages tables of two, and replaces the disk of the third. It then checks every key, and compares the replicas. This needs twice the data for each server."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian bench large --megabytes 300 --split-mebibytes 64",
-      "  meridian bench large --megabytes 20000 --data /mnt/disk"
+      "  meridian bench large --megabytes 20000 --data /mnt/disk",
+      "  meridian bench large --faults --megabytes 10000 --heap-mebibytes 1024 --evict-every 0s"
     })
 final class LargeDataBenchCommand extends SuiteCommand {
   private static final int HEAP_MEBIBYTES_MIN = 256;
 
   /// Covers partly filled pages, the log, and the two copies of keys during a split.
   private static final long DISK_BYTES_PER_MEGABYTE = 3_000_000;
+
+  private static final long REPLICATED_DISK_BYTES_PER_MEGABYTE =
+      LargeFaultsBench.SERVERS * 2_000_000L;
 
   @Option(
       names = "--megabytes",
@@ -86,6 +95,9 @@ final class LargeDataBenchCommand extends SuiteCommand {
       description = "Time for the reads, and for the writes (default: 30s)")
   private Duration period = Duration.ZERO;
 
+  @Option(names = "--faults", description = "Load three servers under faults, and check every key")
+  private boolean hasFaults;
+
   @Mixin private DataOption dataOption = new DataOption();
 
   @Override
@@ -104,7 +116,9 @@ final class LargeDataBenchCommand extends SuiteCommand {
     require(
         evictEvery.isZero() || System.getProperty("os.name", "").equals("Linux"),
         "eviction requires Linux: add --evict-every 0s");
-    long fitting = Files.getFileStore(data).getUsableSpace() / DISK_BYTES_PER_MEGABYTE;
+    long fitting =
+        Files.getFileStore(data).getUsableSpace()
+            / (hasFaults ? REPLICATED_DISK_BYTES_PER_MEGABYTE : DISK_BYTES_PER_MEGABYTE);
     require(
         megabytes <= fitting,
         "%s has space for --megabytes %d at most: choose another disk with --data"
@@ -113,12 +127,16 @@ final class LargeDataBenchCommand extends SuiteCommand {
         new LargeDataBench.Setup(
             megabytes, valueBytes, heapMebibytes, splitMebibytes, evictEvery, clients, period);
     try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
-      var bench = new LargeDataBench(setup, progress);
+      Map<String, Double> figures = new LinkedHashMap<>();
       try {
-        bench.run(data);
+        if (hasFaults) {
+          new LargeFaultsBench(setup, progress, figures).run(data);
+        } else {
+          new LargeDataBench(setup, progress, figures).run(data);
+        }
       } finally {
-        if (!bench.figures().isEmpty()) {
-          print(List.of(bench.figures()));
+        if (!figures.isEmpty()) {
+          print(List.of(figures));
         }
       }
       return ExitCode.OK;

@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -293,22 +294,51 @@ public final class ServerProcesses implements TargetCluster {
     launcher.start(node, new ProcessBuilder(meridian), settings(node));
   }
 
+  /// Kills an initial server, and starts its replacement with an empty data directory.
+  public void replaceDisk(int node) throws IOException {
+    launcher.server(node).kill();
+    TempDirectories.delete(data(node));
+    launcher.start(node, new ProcessBuilder(meridian), settings(node) + "replaces: auto\n");
+  }
+
+  /// Returns the data directory of an initial server.
+  public Path data(int node) {
+    return launcher.data(node);
+  }
+
+  /// Returns whether an initial server is healthy.
+  ///
+  /// @throws BenchmarkException if it has exited
+  public boolean isReady(int node) throws BenchmarkException, InterruptedException {
+    if (!launcher.server(node).isAlive()) {
+      throw new BenchmarkException(ClusterLauncher.name(node) + " has exited");
+    }
+    return isHealthy(node - 1);
+  }
+
   /// Runs `meridian admin` on this cluster, and returns what it has printed.
   public String admin(String... arguments) throws BenchmarkException {
     var out = new StringWriter();
     var err = new StringWriter();
-    String[] all =
-        Stream.concat(Stream.of(arguments), Stream.of("--at=" + endpoints().getFirst()))
-            .toArray(String[]::new);
-    CommandLine admin =
-        new CommandLine(new AdminCommand())
-            .setOut(new PrintWriter(out))
-            .setErr(new PrintWriter(err));
-    if (admin.execute(all) != 0) {
+    if (admin(out, err, arguments) != 0) {
       throw new BenchmarkException(
           "admin %s failed: %s".formatted(String.join(" ", arguments), err));
     }
     return out.toString();
+  }
+
+  private int admin(Writer out, Writer err, String... arguments) {
+    String[] all =
+        Stream.concat(Stream.of(arguments), Stream.of("--at=" + endpoints().getFirst()))
+            .toArray(String[]::new);
+    return new CommandLine(new AdminCommand())
+        .setOut(new PrintWriter(out))
+        .setErr(new PrintWriter(err))
+        .execute(all);
+  }
+
+  public int adminExitCode(String... arguments) {
+    return admin(Writer.nullWriter(), Writer.nullWriter(), arguments);
   }
 
   @Override

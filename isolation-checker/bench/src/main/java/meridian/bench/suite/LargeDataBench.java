@@ -4,8 +4,6 @@ import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,17 +56,14 @@ public final class LargeDataBench {
   private final Setup setup;
   private final Progress progress;
   private final long rows;
-  private final Map<String, Double> figures = new LinkedHashMap<>();
+  private final Map<String, Double> figures;
 
-  public LargeDataBench(Setup setup, Progress progress) {
+  /// @param figures receives each figure at once, so that a late failure does not lose it
+  public LargeDataBench(Setup setup, Progress progress, Map<String, Double> figures) {
+    this.figures = figures;
     this.setup = setup;
     this.progress = progress;
     this.rows = Math.ceilDiv(setup.megabytes * 1_000_000L, KEY_BYTES + setup.valueBytes);
-  }
-
-  /// The figures so far. A run can take hours, so a late failure must not lose them.
-  public Map<String, Double> figures() {
-    return Collections.unmodifiableMap(figures);
   }
 
   public void run(Path data) throws BenchmarkException, IOException, InterruptedException {

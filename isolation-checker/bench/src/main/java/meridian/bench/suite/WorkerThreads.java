@@ -19,6 +19,16 @@ public final class WorkerThreads {
   }
 
   public void await() throws BenchmarkException, InterruptedException {
+    await(threads);
+  }
+
+  /// Throws if a thread has failed, without waiting for the others.
+  void checkFailures() throws BenchmarkException, InterruptedException {
+    await(threads.stream().filter(CompletableFuture::isDone).toList());
+  }
+
+  private static void await(List<CompletableFuture<Void>> threads)
+      throws BenchmarkException, InterruptedException {
     try {
       for (CompletableFuture<Void> thread : threads) {
         thread.get();
