@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
       SqlCommands.Cancel.class,
       VerifyCommand.class,
       CompactCommand.class,
+      EncryptCommand.class,
       DebugBundleCommand.class,
       UpgradeCommand.class,
       UserCommand.class,

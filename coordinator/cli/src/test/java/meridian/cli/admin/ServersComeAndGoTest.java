@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryState;
 import meridian.entry.Configuration;
 import meridian.exit.ExitCode;
+import meridian.identity.Gatekeeper;
 import meridian.identity.GatekeeperState;
 import meridian.identity.NodeIdentity;
 import meridian.identity.NodeRejectedException;
@@ -776,6 +778,64 @@ class ServersComeAndGoTest {
       assertEquals(List.of(new NodeId(1)), node("n1").server().features().epoch().survivors());
       assertTrue(run(new AdminCommand(), "recover --accept-repeats").contains("no longer need"));
     }
+  }
+
+  @Test
+  void authenticationIsEnabledOnlyWhileAllServersAreConnected() throws Exception {
+    found(3);
+    stop("n3");
+    await(() -> !node("n1").server().ask(Gatekeeper::absent).await().isEmpty());
+    String refusal = run(new InitUsersCommand(), "");
+    assertTrue(refusal.contains("n3 is not connected"), refusal);
+    assertValue(1, "old");
+
+    founder(3);
+    await(() -> !run(new InitUsersCommand(), "").contains("is not connected"));
+    await(() -> node("n3").directory().store().areThereUsers());
+  }
+
+  @Test
+  @Timeout(60)
+  void aRunningClusterIsEncryptedByFollowingTheGuide() throws Exception {
+    found(3);
+    for (int id = 1; id <= 3; id++) {
+      String other = address(id % 3 + 1);
+      String step = run(new AdminCommand(), "encrypt --wait", other);
+      assertTrue(step.contains("Stop n%d, and move".formatted(id)), step);
+      String join = step.replaceFirst("(?s).*--join (\\S+).*", "$1");
+      loseDisk("n" + id);
+      String early = run(new AdminCommand(), "encrypt", other);
+      assertTrue(early.contains("Stop no server yet"), early);
+      start(
+          "n" + id,
+          "region: r%d, listen: '%s', replaces: auto, join: '%s', %s"
+              .formatted(id, address(id), join, storageKey()));
+    }
+    String end = run(new AdminCommand(), "encrypt --wait", address(1));
+    assertTrue(end.contains("All servers encrypt their data"), end);
+    assertValue(3, "old");
+  }
+
+  @Test
+  void aSoleServerIsEncryptedByAddingAnother() throws Exception {
+    found(1);
+    String step = run(new AdminCommand(), "encrypt --wait");
+    assertTrue(step.contains("`meridian admin drain n1`"), step);
+
+    start("n2", joining(2).replace("r3", "r1") + ", " + storageKey());
+    await(() -> run(new AdminCommand(), "nodes").matches("(?s).*n2[^\n]* up .*"));
+    run(new AdminCommand(), "drain n1");
+    run(new AdminCommand(), "retire n1", address(2));
+
+    String end = run(new AdminCommand(), "encrypt --wait", address(2));
+    assertTrue(end.contains("All servers encrypt their data"), end);
+    assertValue(2, "old");
+  }
+
+  private String storageKey() throws IOException {
+    Path file = Files.writeString(folder.resolve("storage.key"), "5a".repeat(32));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    return "storage-key-file: storage.key";
   }
 
   /// Runs a command against the first server, and returns its output.

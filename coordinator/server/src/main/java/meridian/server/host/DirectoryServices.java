@@ -198,6 +198,23 @@ public final class DirectoryServices implements AutoCloseable {
     return after;
   }
 
+  /// Returns why authentication cannot be enabled now. A server that is cut off would not learn of
+  /// it, and would keep admitting requests without a login.
+  public Optional<String> firstUserRefusal() {
+    return node.join()
+        .askWithAll(
+            gatekeeper ->
+                gatekeeper.absent().stream()
+                    .findFirst()
+                    .map(
+                        ("%s is not connected, and would not require a login: start it and try"
+                                    + " again, or replace it if it is lost")
+                            ::formatted))
+        .toCompletionStage()
+        .toCompletableFuture()
+        .join();
+  }
+
   /// Adds a user unless the name exists, and waits for the commit.
   ///
   /// @throws IOException if the change is refused

@@ -83,6 +83,10 @@ final class UserRoutes {
       throw new IllegalArgumentException(
           "this cluster has users already: add more with `meridian admin user add`");
     }
+    Optional<String> refusal = directory.firstUserRefusal();
+    if (refusal.isPresent()) {
+      throw new AdminException(ErrorReason.UNAVAILABLE, refusal.get());
+    }
     String name = request.name();
     UserStore.Change add = UserChanges.add(name, request.password(), true, List.of());
     return apply(
