@@ -37,6 +37,7 @@ final class TombstoneCodec {
     out.message(4, sweep.unswept(), ModelCodec::range);
     out.flag(5, sweep.isComplete());
     out.number(6, sweep.ordinal());
+    out.flag(7, sweep.purges());
   }
 
   static Command.Sweep sweep(WireReader in) throws BadMessage {
@@ -46,6 +47,7 @@ final class TombstoneCodec {
         in.list(3, element -> ModelCodec.key(element, 1)),
         in.message(4, ModelCodec::range),
         in.flag(5),
-        in.smallNatural(6));
+        in.smallNatural(6),
+        in.flag(7));
   }
 }

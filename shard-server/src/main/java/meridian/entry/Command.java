@@ -153,8 +153,16 @@ public sealed interface Command {
   ///   range that this entry sweeps. If not, the entry skips keys that were written again after the
   ///   range deletion
   /// @param ordinal the tombstone's ordinal
+  /// @param purges whether each replica instead drops all that the tombstone hides, because damage
+  ///   keeps the leader from listing the keys (rule M39)
   record Sweep(
-      long slot, KeyRange range, List<Key> keys, KeyRange unswept, boolean isComplete, int ordinal)
+      long slot,
+      KeyRange range,
+      List<Key> keys,
+      KeyRange unswept,
+      boolean isComplete,
+      int ordinal,
+      boolean purges)
       implements OfGroup {
     private static final int KEY_OVERHEAD_BYTES = 32;
 

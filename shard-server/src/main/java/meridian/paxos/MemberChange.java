@@ -100,7 +100,15 @@ final class MemberChange {
     if (membership.newest().isMember(node) || (wanted().isPresent() && named.contains(node))) {
       return PaxosMessage.Wish.KEEP;
     }
-    return settled().isPresent() ? PaxosMessage.Wish.LEAVE : PaxosMessage.Wish.KNOW;
+    return settled().isPresent() && !awaitedForRepair().contains(node)
+        ? PaxosMessage.Wish.LEAVE
+        : PaxosMessage.Wish.KNOW;
+  }
+
+  /// Returns the previous members while the state has a gap, which may have been declared after
+  /// their removal was logged. They get the log, so that they can fill the gap (rule M41).
+  private List<NodeId> awaitedForRepair() {
+    return machine.hasGaps() ? membership.newest().before() : List.of();
   }
 
   /// Returns the future members that are catching up, each with its lag in slots.
@@ -133,6 +141,7 @@ final class MemberChange {
     if (now.monotonicMicros() - announcedMicros >= ANNOUNCE_MICROS) {
       announcedMicros = now.monotonicMicros();
       announceMembers(leader, newest, now, out);
+      sendLogTo(awaitedForRepair(), leader, out);
     }
     if (!leader.canBeSucceeded(now)) {
       return; // A change ends this ballot, and no majority could elect the next leader (rule N10).

@@ -74,6 +74,11 @@ public interface StateMachine {
     return true;
   }
 
+  /// Returns whether an absent replica may hold the last copy of some rows (rule M32).
+  default boolean hasGaps() {
+    return false;
+  }
+
   /// Returns the last of some unapplied entries that a candidate must apply before it can lead, or
   /// 0. Those entries must prove that it is chosen (rule H18).
   default long slotNeededToLead(List<LogEntry> suffix) {

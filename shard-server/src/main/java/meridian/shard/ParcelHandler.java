@@ -96,9 +96,11 @@ final class ParcelHandler {
   }
 
   void applied(LogEntry entry, Effects out) {
-    // A partial state may have versions of later slots, or lack earlier ones (rule M5).
+    // A partial state may have versions of later slots, or lack earlier ones (rule M5). Purged
+    // versions that are still stored would lack their tombstone (rule M39).
     if (entry.command() instanceof Command.Seal seal
         && owner.shardState().isComplete()
+        && owner.shardState().versions().tombstones().purged().isEmpty()
         && !receiver.isReceiving()) {
       unstored.add(owner.shardState().seal(seal));
       storeNext(out);

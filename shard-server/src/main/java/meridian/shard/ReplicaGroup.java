@@ -7,6 +7,8 @@ import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.entry.Parcel;
+import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -245,5 +247,17 @@ final class ReplicaGroup implements Group {
   @Override
   public boolean hasGaps() {
     return here.hasGaps();
+  }
+
+  @Override
+  public List<KeyRange> damagedKeys() {
+    return Loops.map(here.stored().damage(here.id()), damage -> damage.extent().keys());
+  }
+
+  @Override
+  public boolean hasGapSince(KeyRange keys, long slot) {
+    return Loops.any(
+        here.stored().gaps(here.id()),
+        gap -> gap.bound().slot() >= slot && gap.extent().keys().overlaps(keys));
   }
 }

@@ -84,6 +84,7 @@ public final class ShardReplica implements StateMachine {
   private final ApplyBacklog backlog = new ApplyBacklog();
   private final StateRepairer repairer;
   private final ParcelHandler parcels;
+  private final LostCounters lostCounters;
 
   /// The highest slot that a leader has reported as chosen, which may be beyond the local log.
   private long chosenElsewhere;
@@ -123,6 +124,7 @@ public final class ShardReplica implements StateMachine {
     this.flusher = new StateFlusher(this, layout, tuning, buffer, chains, sender, receiver, stored);
     this.synchronizer = new StateSynchronizer(this, flusher, sender, receiver, repairer);
     this.parcels = new ParcelHandler(this, state, receiver, repairer);
+    this.lostCounters = new LostCounters(this, receiver);
     this.tentatives = new TentativeVotes(owned.id(), recovered.tentatives());
     this.participant = newParticipant(new VersionStore(owned.id(), state), stored);
     this.changes = newChangeReads();
@@ -473,10 +475,15 @@ public final class ShardReplica implements StateMachine {
     parcels.storeNext(out);
     switch (kind) {
       case STATE -> flusher.stateStored(now, out);
-      case CHUNK -> synchronizer.chunkStored(now, out);
+      case CHUNK -> {
+        lostCounters.received(now);
+        synchronizer.chunkStored(now, out);
+      }
+      case LOSS -> lostCounters.stored(now, out);
       case SEAL, GAPS -> {}
       case ATTACH -> parcels.installed(now, out);
       case REPAIR -> {
+        lostCounters.repaired();
         if (repairer.repaired()) {
           parcels.installed(now, out);
         }
@@ -534,6 +541,7 @@ public final class ShardReplica implements StateMachine {
     } catch (CorruptRecord damaged) {
       repairer.found(damaged);
       repairer.blockedBy(Optional.of(damaged.extent()));
+      lostCounters.blocked(entry, damaged.extent(), now, out);
       return false;
     }
   }
@@ -585,9 +593,13 @@ public final class ShardReplica implements StateMachine {
     return keepsCopy && !hasGaps();
   }
 
-  /// Whether an absent member may hold the last copy of some rows (rule M32).
-  boolean hasGaps() {
+  @Override
+  public boolean hasGaps() {
     return !state.gaps(id()).isEmpty();
+  }
+
+  StateReader stored() {
+    return state;
   }
 
   @Override

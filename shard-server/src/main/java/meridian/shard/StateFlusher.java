@@ -20,6 +20,7 @@ import meridian.shard.transfer.SnapshotSender;
 import meridian.state.ShardState;
 import meridian.state.UnappliedBlocks;
 import meridian.state.VersionStore;
+import meridian.storage.RangeTombstone;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateFlush;
 
@@ -50,6 +51,9 @@ final class StateFlusher {
     REPAIR,
     /// The declaration that transfers may pass over some damage.
     GAPS,
+    /// The marks of keys whose additions have no known result.
+    LOSS,
+
     /// A parcel for a migration's target.
     SEAL,
     /// The versions of a parcel.
@@ -79,6 +83,9 @@ final class StateFlusher {
 
   /// The keys that the next flush of the state discards.
   private final List<KeyRange> trimmed = new ArrayList<>(0);
+
+  /// The tombstones whose hidden versions the last flush of the state drops.
+  private List<RangeTombstone> purged = List.of();
 
   /// Whether an entry that changes the keys' versions by reference awaits a flush.
   private boolean hasMovedKeys;
@@ -134,7 +141,9 @@ final class StateFlusher {
       hasMovedKeys |= step instanceof Command.DropStage || shardState().stages().isEmpty();
     }
     hasMovedKeys |=
-        entry.command() instanceof Command.Trim || entry.command() instanceof Command.Attach;
+        entry.command() instanceof Command.Trim
+            || entry.command() instanceof Command.Attach
+            || (entry.command() instanceof Command.Sweep sweep && sweep.purges());
   }
 
   /// Called when a snapshot has replaced the state, so that no applied entry awaits a flush.
@@ -205,7 +214,9 @@ final class StateFlusher {
     }
     // Only regular flushes settle old outcomes. A received snapshot's metadata may mark outcomes as
     // obsolete that the state in use still needs.
-    begin(FlushKind.STATE, flush.settlingUnder(owner.group().map(), trimmed), out);
+    purged = versions().tombstones().purged();
+    var settles = new StateFlush.Effect.Settles(owner.group().map(), List.copyOf(trimmed), purged);
+    begin(FlushKind.STATE, flush.with(settles), out);
     trimmed.clear();
     hasMovedKeys = false;
   }
@@ -246,9 +257,9 @@ final class StateFlusher {
 
   /// Starts a repair's flush. Its metadata applies at once, because reads may see the repaired rows
   /// before the flush is reported as durable.
-  void beginRepair(StateFlush flush, Effects out) {
+  void beginRepair(FlushKind kind, StateFlush flush, Effects out) {
     flushedMetadata = flush.tables();
-    begin(FlushKind.REPAIR, flush, out);
+    begin(kind, flush, out);
   }
 
   void begin(FlushKind kind, StateFlush flush, Effects out) {
@@ -274,6 +285,7 @@ final class StateFlusher {
   /// Frees the memory and the log entries that a completed flush of the state covers.
   void stateStored(Now now, Effects out) {
     versions().flushed();
+    versions().tombstones().removeIf(purged::contains);
     flushingEntryBytes = 0;
     cutLog(now, out);
   }

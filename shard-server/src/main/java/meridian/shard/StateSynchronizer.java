@@ -3,11 +3,8 @@ package meridian.shard;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import meridian.entry.Command;
-import meridian.entry.Configuration;
 import meridian.model.Loops;
 import meridian.model.NodeId;
-import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.paxos.Replica;
@@ -19,7 +16,6 @@ import meridian.shard.transfer.StateRepairer;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
-import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
@@ -130,7 +126,15 @@ final class StateSynchronizer {
     }
     ShardMetadata flushed = flusher.flushedMetadata();
     boolean isTooOld = flushed.slot() < m.slot() || !flushed.isComplete();
-    if (m.isRepair() && isTooOld && shardState().slot() >= m.slot() && shardState().isComplete()) {
+    boolean isCurrent = shardState().slot() >= m.slot() && shardState().isComplete();
+    Optional<StateExtent> lost =
+        isTooOld && m.isRepair() && (!isCurrent || flusher.mayBeStalledBeforeBarrier())
+            ? repairer.damageAt(m.after())
+            : Optional.empty();
+    if (lost.isPresent()) {
+      // Replicas that wait at an addition would otherwise wait for each other (rule M40).
+      sender.refuseRepair(m, lost.get(), from, out);
+    } else if (m.isRepair() && isTooOld && isCurrent) {
       deferred.put(from, m);
       if (flusher.mayFlush()) {
         flusher.flush(now, out);
@@ -180,54 +184,37 @@ final class StateSynchronizer {
   /// gap, here or at a follower, and would lose it by inheriting a later one (rule M32).
   private void passOver(StateExtent damaged, NodeId receiving, Now now, Effects out) {
     boolean mayDeclare = !sender.hasGapIn(damaged, shardState().slot());
-    if (!owner.mover().yieldTransfer(receiving, mayDeclare, now, out)
-        && mayDeclare
-        && flusher.mayFlush()) {
-      pendingGap = Optional.of(extentToDeclare(damaged));
+    if (owner.mover().yieldTransfer(receiving, mayDeclare, now, out) || !mayDeclare) {
+      return;
+    }
+    if (flusher.mayFlush()) {
+      pendingGap = Optional.of(damaged);
       flusher.flush(now, out);
+    } else if (flusher.mayBeStalledBeforeBarrier()) {
+      declare(damaged, out); // This leader may wait at an addition for the receiver's answer.
     }
   }
 
-  /// Without a current peer, all further damage would fail its repair too, and stall the transfer
-  /// for seconds each. One declaration then covers all of it (rule M37).
-  private StateExtent extentToDeclare(StateExtent damaged) {
-    StateExtent all =
-        damaged instanceof StateExtent.Versions
-            ? new StateExtent.Versions(RowSpan.ALL)
-            : new StateExtent.Outcomes(Optional.empty(), Optional.empty());
-    return repairer.lacksCurrentPeer() && !sender.hasGapIn(all, shardState().slot())
-        ? all
-        : damaged;
+  private void declare(StateExtent damaged, Effects out) {
+    ShardMetadata stored = flusher.flushedMetadata();
+    if (!flusher.isFlushing() && !receiver.isReceiving() && stored.isComplete()) {
+      var declaration = new StateFlush.Effect.DeclaresGaps(damaged);
+      flusher.begin(FlushKind.GAPS, StateFlush.of(owner.id(), stored, declaration), out);
+    }
   }
 
   /// Whether to let a member's transfer pass over damage. The shard then continues without the
-  /// replica that may have an intact copy, so that one must remain a member, and keep its keys.
+  /// replica that may have an intact copy. A logged change of members or keys is no obstacle, since
+  /// it may not be chosen until the receiver has caught up (rule M41).
   private boolean mayDeclareGap(StateExtent damaged, NodeId receiving) {
-    Configuration newest = owner.group().configuration();
     return replica().leader().isPresent()
-        && shardState().barrier().configuration() == newest.number()
-        && newest.isMember(receiving)
-        && (repairer.isUnrepairable(damaged) || repairer.lacksCurrentPeer())
-        && !Loops.any(owner.unapplied(), entry -> changesMembersOrKeys(entry.command()));
-  }
-
-  /// A migration's plan or withdrawal changes neither. It must not prevent a gap, since it may not
-  /// be chosen until the receiver has caught up.
-  private boolean changesMembersOrKeys(Command command) {
-    return command instanceof Command.Configure
-        || (command instanceof Command.Remap(ShardMap map)
-            && map.find(owner.id())
-                .filter(next -> next.range().equals(owner.shard().range()))
-                .isEmpty());
+        && owner.group().configuration().isMember(receiving)
+        && (repairer.isUnrepairable(damaged) || repairer.lacksCurrentPeer());
   }
 
   /// Declares a gap, and answers the requests, that have waited for a flush.
   void flushed(Now now, Effects out) {
-    ShardMetadata stored = flusher.flushedMetadata();
-    if (pendingGap.isPresent() && flusher.mayFlush() && stored.isComplete()) {
-      var declaration = new StateFlush.Effect.DeclaresGaps(pendingGap.get());
-      flusher.begin(FlushKind.GAPS, StateFlush.of(owner.id(), stored, declaration), out);
-    }
+    pendingGap.ifPresent(damaged -> declare(damaged, out));
     pendingGap = Optional.empty();
     var waiting = new TreeMap<>(deferred);
     deferred.clear();
@@ -340,7 +327,7 @@ final class StateSynchronizer {
       shardState().markPartialUntil(metadata.wholeFromSlot());
       replica().markPartialUntil(metadata.wholeFromSlot());
     }
-    flusher.beginRepair(flush, out);
+    flusher.beginRepair(FlushKind.REPAIR, flush, out);
   }
 
   private Replica replica() {

@@ -18,6 +18,9 @@ import meridian.storage.Version;
 /// A set of range tombstones. Each represents a deletion of every key in its range that had a value
 /// just before it (rule X12).
 public final class RangeTombstones {
+  /// The `sweptSlot` of a purged tombstone. It no longer belongs to the shard's metadata, but hides
+  /// its values until a flush has dropped them (rule M39).
+  private static final long PURGED = Long.MAX_VALUE;
 
   /// All tombstones, in log order. For overlapping tombstones, that is also timestamp order.
   private final Map<RangeTombstone.Id, RangeTombstone> all = new LinkedHashMap<>();
@@ -54,7 +57,7 @@ public final class RangeTombstones {
 
   void swept(Command.Sweep sweep, long slot) {
     RangeTombstone before = of(sweep);
-    long sweptSlot = sweep.isComplete() ? before.sweptSlot() : slot;
+    long sweptSlot = sweep.purges() ? PURGED : sweep.isComplete() ? before.sweptSlot() : slot;
     if (sweep.unswept().isEmpty() && sweptSlot == 0) {
       all.remove(before.id());
       if (++stale > all.size()) {
@@ -111,7 +114,12 @@ public final class RangeTombstones {
   }
 
   public Stream<RangeTombstone> stream() {
-    return all.values().stream();
+    return all.values().stream().filter(one -> one.sweptSlot() != PURGED);
+  }
+
+  /// Returns the tombstones whose hidden versions the next flush must drop.
+  public List<RangeTombstone> purged() {
+    return all.values().stream().filter(one -> one.sweptSlot() == PURGED).toList();
   }
 
   /// Whether a tombstone from this timestamp or later may cover a key.
@@ -121,7 +129,8 @@ public final class RangeTombstones {
 
   /// Whether a tombstone from this timestamp or later overlaps a range.
   public boolean overlapsSince(KeyRange range, Timestamp ts) {
-    return stream().anyMatch(one -> !one.ts().isBefore(ts) && one.range().overlaps(range));
+    return all.values().stream()
+        .anyMatch(one -> !one.ts().isBefore(ts) && one.range().overlaps(range));
   }
 
   /// Returns the version that a reader sees at a timestamp, given the newest stored version up to

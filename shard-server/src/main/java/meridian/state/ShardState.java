@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import meridian.entry.Ballot;
 import meridian.entry.Command;
@@ -87,6 +89,10 @@ public final class ShardState {
   private Timestamp horizon;
 
   private long wholeFromSlot;
+
+  /// The keys whose additions the next entry skips.
+  private final Set<Key> lostCounters = new TreeSet<>();
+
   private KeyOwnership ownership;
 
   private boolean hasLifetimes;
@@ -172,6 +178,7 @@ public final class ShardState {
       throw damaged;
     }
     origin = entry.origin();
+    lostCounters.clear();
     leaderless = LeaderlessState.after(leaderless, entry);
     if (chain.isPresent()) {
       chain.get().applied(entry.command(), this);
@@ -433,7 +440,7 @@ public final class ShardState {
 
   private Optional<Version> versionOf(Write write, Timestamp ts, TxnId txn) {
     if (slot <= wholeFromSlot) {
-      return replay.of(write, ts, slot);
+      return lostCounters.contains(write.key()) ? Optional.empty() : replay.of(write, ts, slot);
     }
     Optional<Version> before = Optional.empty();
     if (write instanceof Write.Add add) {
@@ -635,6 +642,13 @@ public final class ShardState {
   public void markPartialUntil(long wholeFrom) {
     wholeFromSlot = Math.max(wholeFromSlot, wholeFrom);
     versions.markPartial();
+  }
+
+  /// Lets the next entry skip its additions to some keys. The store must have marked their results
+  /// as lost, and the state must be partial until that entry (rule M40).
+  public void skipAdditions(List<Key> keys) {
+    lostCounters.addAll(keys);
+    keys.forEach(versions::lost);
   }
 
   public long wholeFromSlot() {

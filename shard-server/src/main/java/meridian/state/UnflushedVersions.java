@@ -133,6 +133,16 @@ final class UnflushedVersions {
     return version;
   }
 
+  /// Removes all versions of a key.
+  void remove(Key key) {
+    blocks.remove(key, _ -> true).ifPresent(block -> block.forEach(this::putRecord));
+    int number = keys.find(key.unsafeBytes());
+    if (number != ByteIndex.ABSENT) {
+      counts[number] = 0;
+      sorted.remove(key);
+    }
+  }
+
   /// Returns a key's versions, newest first.
   List<Version> of(Key key) {
     int number = keys.find(key.unsafeBytes());

@@ -213,6 +213,12 @@ public final class VersionStore {
     count(key, version, 1);
   }
 
+  /// Removes a key from the memtable, where it would hide that the store has marked it as lost. No
+  /// flush may be in progress.
+  void lost(Key key) {
+    fresh.versions.remove(key);
+  }
+
   /// Adds a block as a whole if its versions are known to be the newest of their keys, and returns
   /// whether it did.
   boolean tryPut(VersionBlock block) {

@@ -40,7 +40,12 @@ public record RangeTombstone(
 
   /// Returns the entry that deletes some of the hidden keys.
   public Command.Sweep sweep(List<Key> keys, KeyRange rest, boolean isComplete) {
-    return new Command.Sweep(slot, range, keys, rest, isComplete, ordinal);
+    return new Command.Sweep(slot, range, keys, rest, isComplete, ordinal, false);
+  }
+
+  /// Returns the entry that makes replicas drop all hidden versions without reading them.
+  public Command.Sweep purge() {
+    return new Command.Sweep(slot, range, List.of(), KeyRange.NONE, true, ordinal, true);
   }
 
   /// Returns the deletion that readers see in place of a hidden value.

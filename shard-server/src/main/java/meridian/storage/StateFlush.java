@@ -3,9 +3,11 @@ package meridian.storage;
 import java.util.List;
 import java.util.Optional;
 import meridian.entry.Parcel;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 
 /// An atomic update that brings a shard's stored state up to a slot.
@@ -36,7 +38,13 @@ public record StateFlush(
     /// metadata and to a map that identifies dissolved shards (rule G3).
     ///
     /// @param trimmed keys whose versions are discarded, including those of this flush
-    record Settles(ShardMap map, List<KeyRange> trimmed) implements Effect {}
+    /// @param purged tombstones whose hidden versions are discarded in the same way (rule M39)
+    record Settles(ShardMap map, List<KeyRange> trimmed, List<RangeTombstone> purged)
+        implements Effect {
+      public Settles(ShardMap map, List<KeyRange> trimmed) {
+        this(map, trimmed, List.of());
+      }
+    }
 
     /// Stores a parcel for its target: the shard's stored versions of the keys, and some unflushed
     /// ones. The shard itself does not change.
@@ -48,13 +56,17 @@ public record StateFlush(
     /// Discards an extent, even if it is damaged. The flush's rows or outcomes lie within it.
     record Replaces(StateExtent extent) implements Effect {}
 
-    /// Turns the damage within an extent into gaps, as of the flush's metadata (rule M32).
+    /// Turns the damage within an extent into gaps, as of the flush's metadata (rule M32). So it
+    /// does with all other damage of that kind that overlaps no earlier gap (rule M37).
     record DeclaresGaps(StateExtent extent) implements Effect {}
 
     /// Adds the rows that a peer has within its gap to the stored ones.
     ///
     /// @param inherited the gap, unless the stored rows fill it
     record Supplements(Optional<StateGap> inherited) implements Effect {}
+
+    /// Marks the versions of some keys as damaged, up to a timestamp (rule M40).
+    record Loses(List<Key> keys, Timestamp ts) implements Effect {}
 
     /// Discards the whole shard, except for its ledger archive.
     record Erases() implements Effect {}
@@ -98,9 +110,9 @@ public record StateFlush(
   public boolean discardsVersions() {
     return switch (effect) {
       case Effect.Keeps _, Effect.Seals _ -> false;
-      case Effect.Settles settles -> !settles.trimmed().isEmpty();
+      case Effect.Settles settles -> !(settles.trimmed().isEmpty() && settles.purged().isEmpty());
       case Effect.Replaces _, Effect.Attaches _, Effect.Erases _ -> true;
-      case Effect.DeclaresGaps _, Effect.Supplements _ -> true;
+      case Effect.DeclaresGaps _, Effect.Supplements _, Effect.Loses _ -> true;
     };
   }
 
@@ -113,11 +125,7 @@ public record StateFlush(
   }
 
   public StateFlush settlingUnder(ShardMap map) {
-    return settlingUnder(map, List.of());
-  }
-
-  public StateFlush settlingUnder(ShardMap map, List<KeyRange> trimmed) {
-    return with(new Effect.Settles(map, List.copyOf(trimmed)));
+    return with(new Effect.Settles(map, List.of()));
   }
 
   public StateFlush with(Effect other) {

@@ -48,8 +48,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Damages several replicas under random writes, outages, restarts, elections and member changes,
-/// and compares all reads with the committed writes (rules M3, M32, M33). With an even seed, every
-/// row keeps a current copy, and the shard must heal. With an odd one, rows may be lost.
+/// and compares all reads with the committed writes (rules M3, M32, M33, M39, M40). With an even
+/// seed, every row keeps a current copy, and the shard must heal. With an odd one, rows may be
+/// lost.
 @Tag("slow")
 class DamageRandomSchedulesTest {
   private static final List<NodeId> ALL = List.of(A, B, C, new NodeId(4));
@@ -103,14 +104,28 @@ class DamageRandomSchedulesTest {
     if (keepsCopies) {
       assertTrue(isHealed(), this::describe);
     }
-    if (members().stream().filter(this::isCurrent).anyMatch(this::isStoppedAtAddition)) {
-      return; // No replica can apply it, so the others cannot become complete.
-    }
     for (int key = 0; key < KEYS; key++) {
       Key wanted = key(key);
       long readers = members().stream().filter(node -> canRead(node, wanted)).count();
       assertTrue(readers == 0 || readers == members().size(), () -> wanted + describe());
     }
+    deleteAll();
+  }
+
+  /// Rule M39. A deletion must be repeated if a gap is declared before its purge.
+  private void deleteAll() {
+    for (int round = 0; round < 3 && !hasIntactKeys(); round++) {
+      var deletion = new Write.DeleteRange(KeyRange.of(key(0), key(KEYS + 3)));
+      undecided.put(fixture.write(leader().orElseThrow(), deletion, alive()), deletion);
+      recordOutcomes();
+      run(400);
+    }
+    assertTrue(hasIntactKeys(), this::describe);
+  }
+
+  private boolean hasIntactKeys() {
+    return members().stream()
+        .allMatch(node -> IntStream.range(0, KEYS).allMatch(key -> canRead(node, key(key))));
   }
 
   private void playEpisode() {
@@ -326,16 +341,6 @@ class DamageRandomSchedulesTest {
             .allMatch(
                 node ->
                     isCurrent(node) && fixture.machines.get(node).state.damage(SHARD).isEmpty());
-  }
-
-  private boolean isStoppedAtAddition(NodeId node) {
-    ShardReplica replica = replica(node).orElseThrow();
-    return replica.lag() > 0
-        && replica.unapplied().stream()
-            .limit(1)
-            .flatMap(entry -> replica.shardState().settledBy(entry.command()).stream())
-            .flatMap(part -> part.writes().stream())
-            .anyMatch(write -> write instanceof Write.Add && !canRead(node, write.key()));
   }
 
   private boolean isCurrent(NodeId node) {

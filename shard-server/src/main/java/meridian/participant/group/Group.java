@@ -28,6 +28,12 @@ public interface Group extends ReplicatedLog, ClusterView, ResourcePressure {
   /// Whether an absent member may hold the last copy of some rows (rule M32).
   boolean hasGaps();
 
+  /// Returns the damaged keys that this replica's store has found.
+  List<KeyRange> damagedKeys();
+
+  /// Whether some keys overlap a gap that was declared at or after a slot.
+  boolean hasGapSince(KeyRange keys, long slot);
+
   /// Returns the key range of [#shard].
   default KeyRange keys() {
     return shard().range();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -112,8 +113,12 @@ final class KeyReservations {
   ///
   /// @return the removed reservations
   List<TxnPart> expire(Timestamp clock) {
-    List<TxnPart> over =
-        table.inOrderOfAge().stream().filter(part -> isExpired(part, clock)).toList();
+    return removeIf(part -> isExpired(part, clock));
+  }
+
+  /// Removes some reservations, and returns them.
+  List<TxnPart> removeIf(Predicate<TxnPart> isOver) {
+    List<TxnPart> over = table.inOrderOfAge().stream().filter(isOver).toList();
     over.forEach(part -> table.remove(part.txn()));
     return over;
   }

@@ -14,6 +14,7 @@ import meridian.entry.Command;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Write;
@@ -24,6 +25,7 @@ import meridian.participant.group.LeaderTask;
 import meridian.state.RangeTombstones;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
 import meridian.validation.LogTail;
@@ -58,6 +60,9 @@ public final class TombstoneSweeper implements LeaderTask {
   private final Set<RangeTombstone.Id> inPasses = new LinkedHashSet<>();
 
   private long dueMicros;
+
+  /// The damaged keys at which a pass has last failed. The store may not have found them yet.
+  private KeyRange unreadable = KeyRange.NONE;
 
   /// An upper bound for the slot of the last sweep step that this or an earlier leader has logged.
   private long slotLogged;
@@ -146,18 +151,26 @@ public final class TombstoneSweeper implements LeaderTask {
       return;
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
+    List<KeyRange> damaged =
+        group.isInUse(Feature.VERSION_6)
+            ? Stream.concat(group.damagedKeys().stream(), Stream.of(unreadable)).toList()
+            : List.of();
+    unreadable = KeyRange.NONE;
+    if (!damaged.stream().allMatch(KeyRange::isEmpty) && purge(damaged, out)) {
+      return;
+    }
     var budget =
         new ScanBudget(Math.min(KEYS_PER_STEP, group.currentSettings().budgets().scanKeysMax()));
-    tombstones.stream()
-        .filter(one -> !one.unswept().isEmpty() && !inPasses.contains(one.id()))
-        // Another attachment could remove such a tombstone before its sweep is applied.
-        .filter(one -> !shardState.ownership().isIncoming(one))
+    unswept()
+        .filter(one -> !inPasses.contains(one.id()))
+        // A sweep could end without meeting the damage, which would then stay.
+        .filter(one -> !Loops.any(damaged, one.range()::overlaps))
         .takeWhile(_ -> passes.size() < PASSES_MAX)
         .forEach(this::assign);
     while (!passes.isEmpty() && !budget.isSpent()) {
       TombstoneSweepPass pass = passes.removeFirst();
       passes.addLast(pass);
-      for (Command.Sweep sweep : pass.step(budget)) {
+      for (Command.Sweep sweep : step(pass, budget)) {
         slotLogged = log(sweep, out);
         if (sweep.unswept().isEmpty()) {
           inPasses.remove(RangeTombstone.Id.of(sweep));
@@ -167,6 +180,39 @@ public final class TombstoneSweeper implements LeaderTask {
         passes.removeLast();
       }
     }
+  }
+
+  private Stream<RangeTombstone> unswept() {
+    return shardState.versions().tombstones().stream()
+        .filter(one -> !one.unswept().isEmpty())
+        // Another attachment could remove such a tombstone before its sweep is applied.
+        .filter(one -> !shardState.ownership().isIncoming(one));
+  }
+
+  private List<Command.Sweep> step(TombstoneSweepPass pass, ScanBudget budget) {
+    try {
+      return pass.step(budget);
+    } catch (CorruptRecord damaged) {
+      unreadable = damaged.extent().keys();
+      throw damaged;
+    }
+  }
+
+  /// Purges the tombstones over damage that the horizon has passed, and returns whether there were
+  /// any. A later gap must stay, since it may lack later writes (rule M39).
+  private boolean purge(List<KeyRange> damaged, Effects out) {
+    List<RangeTombstone> due =
+        unswept()
+            .filter(one -> one.slot() <= shardState.horizonSlot())
+            .filter(one -> Loops.any(damaged, one.range()::overlaps))
+            .filter(one -> !group.hasGapSince(one.range(), one.slot()))
+            .toList();
+    for (RangeTombstone tombstone : due) {
+      slotLogged = log(tombstone.purge(), out);
+      passes.clear();
+      inPasses.clear();
+    }
+    return !due.isEmpty();
   }
 
   /// Assigns a tombstone to a sweep pass. Tombstones that arrive while their keys are being scanned

@@ -169,6 +169,8 @@ public final class Voter {
   /// reopens the keys.
   public void close(KeyRange keys, Effects out) {
     closed = keys;
+    // Their owners would be refused, or go to another shard, and so would not release them.
+    reservations.removeIf(this::touchesClosedKeys).forEach(this::wakeBehind);
     waiting.inOrderOfAge().stream()
         .filter(this::touchesClosedKeys)
         .forEach(part -> refuse(part, MOVING, out));
@@ -424,7 +426,7 @@ public final class Voter {
   /// only decreases.
   void attemptAborted(TxnPart part, AbortReason reason, Timestamp clock) {
     boolean mayStarve = part.txn().hasTriedOften() || isLeaderlessScan(part);
-    if (mayStarve && reason.kind().isOvertaken()) {
+    if (mayStarve && reason.kind().isOvertaken() && !touchesClosedKeys(part)) {
       reservations.reserveForNext(part, clock);
     }
   }

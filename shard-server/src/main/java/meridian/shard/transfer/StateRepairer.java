@@ -168,6 +168,20 @@ public final class StateRepairer {
     return fetch.isPresent() || isBlockedByLoss;
   }
 
+  /// Whether all other members have lost the rows that the next entry needs.
+  public boolean isBlockedByLoss() {
+    return isBlockedByLoss;
+  }
+
+  /// Returns the known damage that includes a position, if there is any.
+  public Optional<StateExtent> damageAt(Cursor position) {
+    return Stream.concat(blocking.stream(), state.damage(shard).stream().map(CorruptRecord::extent))
+        .filter(extent -> !position.isBefore(Cursor.before(extent)) && position.isWithin(extent))
+        .reduce(
+            (first, next) ->
+                Cursor.after(first).filter(end -> end.isWithin(next)).isPresent() ? next : first);
+  }
+
   /// Whether refusals have shown that the next entry's rows will not come. A fetch that is merely
   /// slow or cut off may still succeed.
   public boolean isRefused(NodeId leader) {

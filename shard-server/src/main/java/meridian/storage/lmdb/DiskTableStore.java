@@ -18,7 +18,6 @@ import meridian.model.KeyRange;
 import meridian.storage.LogStore;
 import meridian.storage.StateFlush;
 import meridian.storage.StateGap;
-import meridian.storage.cells.Cells;
 import meridian.storage.cells.StorageCipher;
 import meridian.storage.tables.Block;
 import meridian.storage.tables.BlockCache;
@@ -47,6 +46,7 @@ public final class DiskTableStore extends TableStore {
   /// With more runs than this in a shard, merges no longer leave half of the time to commits.
   private static final int PACED_RUNS_MAX = 12;
 
+  private final LmdbCells catalogCells;
   private final DiskTableFiles files;
   private final ZstdCodec codec;
   private final StorageCipher cipher;
@@ -65,7 +65,7 @@ public final class DiskTableStore extends TableStore {
   private long pacedAtNanos;
 
   DiskTableStore(
-      Cells catalog,
+      LmdbCells catalog,
       DiskTableFiles files,
       ZstdCodec codec,
       StorageCipher cipher,
@@ -78,6 +78,7 @@ public final class DiskTableStore extends TableStore {
         cache(cacheBytes),
         new WireRecordFormat(),
         options);
+    this.catalogCells = catalog;
     this.files = files;
     this.codec = codec;
     this.cipher = cipher;
@@ -136,6 +137,13 @@ public final class DiskTableStore extends TableStore {
       int gaps = gaps(flush.shard()).size();
       super.flush(flush);
       reportGaps(flush, gaps);
+      if (flush.effect() instanceof StateFlush.Effect.Loses loses) {
+        LOG.log(
+            Level.WARNING,
+            "No replica of {0} has an intact value of the keys {1}, to which a transaction has added. They cannot be read until they are written or deleted.",
+            flush.shard(),
+            loses.keys());
+      }
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -176,14 +184,14 @@ public final class DiskTableStore extends TableStore {
           "No reachable replica of %s has an intact copy of %s (damaged ranges: %d). The shard continues without that data. Start the servers that are down."
               .formatted(flush.shard(), gaps.getFirst().extent(), gaps.size()));
     } else if (gaps.isEmpty() && before > 0 && !flush.erases()) {
-      LOG.log(Level.INFO, "The data that {0} lacked is repaired.", flush.shard());
+      LOG.log(Level.INFO, "The data that {0} lacked is repaired or deleted.", flush.shard());
     }
   }
 
   private void requireMerges() {
     if (failure.isPresent()) {
       throw new UncheckedIOException(
-          new IOException("A merge has failed: " + failure.get(), failure.get()));
+          new IOException("A merge or the scrub has failed: " + failure.get(), failure.get()));
     }
   }
 
@@ -212,6 +220,7 @@ public final class DiskTableStore extends TableStore {
                 .ifPresent(DiskTableStore::report);
             scrubAtNanos = System.nanoTime() + SCRUB_INTERVAL_NANOS;
             if (scrub.isBetweenPasses()) {
+              scrubCatalog();
               scrubPasses.incrementAndGet();
               scrubAtNanos += Math.max(SCRUB_REST_NANOS, scrubAtNanos - passBegunNanos);
               passBegunNanos = scrubAtNanos;
@@ -244,6 +253,17 @@ public final class DiskTableStore extends TableStore {
       isMerging = false;
       changed.signalAll();
       lock.unlock();
+    }
+  }
+
+  /// No commit may run meanwhile, so the caller holds the lock.
+  ///
+  /// @throws meridian.storage.StoreUnusable if no intact copy of the catalog is left
+  void scrubCatalog() {
+    try {
+      catalogCells.scrub(this::verifyCatalog);
+    } catch (IOException failure) {
+      LOG.log(Level.WARNING, "Cannot check the catalog ({0}). Check the disk.", failure);
     }
   }
 

@@ -239,6 +239,25 @@ final class LmdbCells implements Cells {
     }
   }
 
+  /// Checks all pages, and rewrites those that only the page cache still has.
+  ///
+  /// @param verifyContent checks the cells, once their pages are known to be safe to read
+  /// @throws StoreUnusable if the cached copy is damaged too
+  synchronized void scrub(Runnable verifyContent) throws IOException {
+    file.checkPages();
+    verifyContent.run();
+    Path path = folder.resolve(LmdbFile.NAME);
+    var device = new DeviceReader(_ -> path, DeviceReader.alignmentIn(folder));
+    int rewritten = CatalogScrub.repair(path, file.check(), device);
+    if (rewritten > 0) {
+      LOG.log(
+          Level.WARNING,
+          "{0} pages of {1} were damaged on the disk, and have been rewritten. Check the disk.",
+          rewritten,
+          path);
+    }
+  }
+
   @Override
   public String location() {
     return folder.toString();

@@ -54,8 +54,7 @@ final class Catalog {
     records.forEach((name, content) -> hashes.put(name, Sha256.start().digest(content)));
     generation = root.length < Long.BYTES ? 0 : ByteBuffer.wrap(root).getLong();
     if (!isNew && !Arrays.equals(root, root(generation, hashes))) {
-      throw StoreUnusable.damaged(
-          "The catalog in " + cells.location() + " does not match its checksum");
+      throw mismatch();
     }
     SortedMap<ShardId, ShardView> loaded = new TreeMap<>();
     records.forEach(
@@ -68,6 +67,25 @@ final class Catalog {
               decode(loaded.getOrDefault(shard, ShardView.EMPTY), kind, codec.decode(content)));
         });
     this.views = cells.publish(loaded);
+  }
+
+  /// Checks that the map still has what the last commit has written.
+  ///
+  /// @throws StoreUnusable if it does not
+  void verify() {
+    SortedMap<Key, byte[]> records = cells.read(Catalog::readAll);
+    byte[] root = records.remove(Key.wrap(ROOT));
+    records.replaceAll((_, content) -> Sha256.start().digest(content));
+    byte[] expected = root(generation, hashes);
+    if (generation > 0
+        && !(Arrays.equals(root, expected) && Arrays.equals(root(generation, records), expected))) {
+      throw mismatch();
+    }
+  }
+
+  private StoreUnusable mismatch() {
+    return StoreUnusable.damaged(
+        "The catalog in " + cells.location() + " does not match its checksum");
   }
 
   private static SortedMap<Key, byte[]> readAll(Cells.Reader reader) {

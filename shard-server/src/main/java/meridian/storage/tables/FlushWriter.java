@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.entry.Parcel;
@@ -13,8 +14,11 @@ import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.storage.ChainFlush;
+import meridian.storage.RangeTombstone;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
@@ -26,14 +30,19 @@ import meridian.storage.StateGap;
 import meridian.storage.VersionBlock;
 import meridian.storage.cells.RecordFormat;
 
-/// Writes the rows of one flush into one file, and derives the shard's next view.
+/// Writes the rows of one flush into a file, or two if it has ledger blocks, and derives the
+/// shard's next view.
 final class FlushWriter {
   private static final int KEYS_PER_PAGE = 256;
   private static final long ATTACHED_RUNS = 1L << 62;
   private static final long RUNS_PER_PARCEL_MAX = 1 << 16;
 
+  /// How much longer damaged outcomes are kept, so that the map lists all their participants.
+  private static final long DAMAGED_OUTCOME_MILLIS = 15 * 60_000;
+
   private final StateFlush flush;
   private final TableWriter out;
+  private final TableWriter archiveOut;
   private final RunReader runs;
   private final RecordFormat format;
   private final TableOptions options;
@@ -45,12 +54,14 @@ final class FlushWriter {
   FlushWriter(
       StateFlush flush,
       TableWriter out,
+      TableWriter archiveOut,
       RunReader runs,
       RecordFormat format,
       TableOptions options,
       long number) {
     this.flush = flush;
     this.out = out;
+    this.archiveOut = archiveOut;
     this.runs = runs;
     this.format = format;
     this.options = options;
@@ -64,7 +75,7 @@ final class FlushWriter {
           case Effect.Settles settles -> settles.trimmed();
           case Effect.Attaches attaches -> HiddenKeys.outside(attaches.parcel().keys());
           case Effect.Keeps _, Effect.Seals _, Effect.Replaces _, Effect.Erases _ -> List.of();
-          case Effect.DeclaresGaps _, Effect.Supplements _ -> List.of();
+          case Effect.DeclaresGaps _, Effect.Supplements _, Effect.Loses _ -> List.of();
         };
     return space == Space.VERSIONS && !keys.isEmpty()
         ? Loops.map(keys, RowSpan::of)
@@ -90,7 +101,7 @@ final class FlushWriter {
     }
     return switch (flush.effect()) {
       case Effect.Keeps _, Effect.Settles _, Effect.Seals _, Effect.Attaches _ -> Optional.empty();
-      case Effect.DeclaresGaps _, Effect.Supplements _ -> Optional.empty();
+      case Effect.DeclaresGaps _, Effect.Supplements _, Effect.Loses _ -> Optional.empty();
       case Effect.Erases _ -> Optional.of(RowSpan.ALL);
       case Effect.Replaces(StateExtent.Versions(RowSpan span)) ->
           Optional.of(span).filter(_ -> space == Space.VERSIONS);
@@ -110,6 +121,14 @@ final class FlushWriter {
     if (flush.effect() instanceof Effect.Attaches(Parcel parcel, long slot)) {
       view = view.with(Space.VERSIONS, attached(view, parcel, slot));
     }
+    if (flush.effect() instanceof Effect.Settles settles) {
+      view = settled(view, settles);
+    }
+    if (flush.effect() instanceof Effect.Loses(List<Key> keys, Timestamp ts)) {
+      for (Key key : keys) {
+        view = view.with(Space.VERSIONS, view.rows(Space.VERSIONS).losing(key, ts));
+      }
+    }
     if (flush.effect() instanceof Effect.DeclaresGaps(StateExtent extent)) {
       view = view.with(Space.of(extent), withGaps(view.rows(Space.of(extent)), extent));
     }
@@ -120,24 +139,55 @@ final class FlushWriter {
     return view.withParcels(view.parcels().stream().filter(this::isAwaited).toList());
   }
 
-  /// Isolates an extent's damage, which the scrub may not have reached yet, and turns it into gaps.
-  /// So it does with all overlapping damage, which could not be declared at a later slot.
+  /// Isolates all damage, which the scrub may not have reached yet, and turns it into gaps. Damage
+  /// that overlaps is declared together, since the rest could not be declared at a later slot.
+  /// Where it overlaps an earlier gap, it is declared only if it reaches the extent.
   private RowSet withGaps(RowSet stored, StateExtent extent) {
-    RowSpan span = RowKeys.spanOf(extent);
     RowSet rows = stored;
     var finder = new DamageFinder(runs.uncached().blocks());
-    RowSpan searched;
-    do {
-      for (DamagedBlock damage : finder.findAll(rows.runs(), span)) {
-        rows = rows.isolating(damage, runs::clip);
-      }
-      searched = span;
-      span = rows.withOverlappingDamage(span);
-    } while (!span.equals(searched));
+    for (DamagedBlock damage : finder.findAll(rows.runs(), RowSpan.ALL)) {
+      rows = rows.isolating(damage, runs::clip);
+    }
     ShardMetadata metadata = flush.tables();
     // The timestamps of other rows than versions differ between replicas.
     Timestamp newest = Space.of(extent) == Space.VERSIONS ? metadata.ctsMax() : Timestamp.MAX;
-    return rows.withGaps(span, new StateGap.Bound(metadata.slot(), metadata.origin(), newest));
+    var bound = new StateGap.Bound(metadata.slot(), metadata.origin(), newest);
+    for (RowSpan span : rows.damagedSpans()) {
+      if (span.overlaps(RowKeys.spanOf(extent)) || !rows.hasGapIn(span, bound.slot())) {
+        rows = rows.withGaps(span, bound);
+      }
+    }
+    return rows;
+  }
+
+  /// Drops the purged versions, and the damage that no longer matters (rule M39).
+  private ShardView settled(ShardView view, Effect.Settles settles) {
+    ShardMetadata metadata = flush.tables();
+    RowSet versions = view.rows(Space.VERSIONS);
+    if (metadata.isComplete()) {
+      versions = versions.withStandInsThrough(metadata.ctsMax());
+    }
+    for (RangeTombstone tombstone : settles.purged()) {
+      for (KeyRange keys : HiddenKeys.outside(tombstone.range())) {
+        versions = versions.purging(RowSpan.of(keys), tombstone, runs::clip);
+      }
+    }
+    RowSet outcomes = view.rows(Space.OUTCOMES);
+    if (!outcomes.damaged().isEmpty()) {
+      outcomes = outcomes.withoutDamage(expiredOutcomes(settles.map()), runs::clip);
+    }
+    return view.with(Space.VERSIONS, versions).with(Space.OUTCOMES, outcomes);
+  }
+
+  /// The participants of a damaged outcome are unknown, so all shards must have settled it.
+  private RowSpan expiredOutcomes(ShardMap map) {
+    SortedMap<ShardId, Timestamp> resolved = flush.tables().resolved();
+    Timestamp settled =
+        Stream.concat(map.all().stream().map(ShardMap.Shard::id), resolved.keySet().stream())
+            .filter(other -> !other.equals(flush.shard()) && !map.isDissolved(other))
+            .map(other -> resolved.getOrDefault(other, Timestamp.ZERO))
+            .reduce(flush.tables().watermark(), Timestamp::min);
+    return RowKeys.begunThrough(settled.minusMillis(DAMAGED_OUTCOME_MILLIS));
   }
 
   private static Slice standIn(StateGap gap) {
@@ -178,7 +228,7 @@ final class FlushWriter {
             .rows(Space.VERSIONS)
             .within(RowSpan.of(seal.parcel().keys()), runs::clip)
             .without(RowSpan.of(HiddenKeys.ALL), runs::clip);
-    return new StoredParcel(seal.parcel(), stored.with(number, table(rows, false)));
+    return new StoredParcel(seal.parcel(), stored.with(number, table(out, rows, false)));
   }
 
   private RowSet write(Space space, RowSet before) {
@@ -219,12 +269,12 @@ final class FlushWriter {
                 .map(Run::id)
                 .orElse(number)
             : number;
-    return kept.with(
-        run, table(rows, fits && Loops.sum(rows, Row::sizeBytes) >= options.smallBytes()));
+    boolean compresses = fits && Loops.sum(rows, Row::sizeBytes) >= options.smallBytes();
+    return kept.with(run, table(space == Space.ARCHIVE ? archiveOut : out, rows, compresses));
   }
 
   /// Writes sorted rows, of which the last counts if several have one position.
-  private List<Slice> table(List<Row> rows, boolean compresses) {
+  private static List<Slice> table(TableWriter out, List<Row> rows, boolean compresses) {
     TableWriter.Builder table = out.begin(compresses);
     for (int i = 0; i < rows.size(); i++) {
       if (i + 1 == rows.size() || Row.ORDER.compare(rows.get(i), rows.get(i + 1)) != 0) {

@@ -56,7 +56,9 @@ final class GarbageSampler {
     }
 
     boolean isIn(Slice slice) {
-      return slice.table().file() == start.file && slice.span().contains(row.position());
+      return slice.table().file() == start.file
+          && slice.span().contains(row.position())
+          && row.ts() >= slice.table().tsMin();
     }
   }
 
@@ -121,7 +123,7 @@ final class GarbageSampler {
 
   /// Reads the row that has a byte, from the nearest start of a block in either tree.
   private Sample read(Table table, Place place) {
-    var whole = new Slice(table, RowSpan.ALL, table.bytes());
+    var whole = new Slice(table.withTimestamps(0, table.tsMax()), RowSpan.ALL, table.bytes());
     var nearest = new TreeCursor.BlockStart(RowPosition.START, 0);
     for (Table.Tree tree : table.trees()) {
       Optional<TreeCursor.BlockStart> start =

@@ -6,10 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
+import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Loops;
+import meridian.model.Timestamp;
+import meridian.storage.RangeTombstone;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 import meridian.storage.StateGap;
@@ -61,8 +66,7 @@ record RowSet(List<Run> runs, List<Slice> damaged) {
 
   /// Removes all rows of a span, including damaged ones.
   RowSet without(RowSpan span, BiFunction<Slice, RowSpan, Slice> clip) {
-    return new RowSet(
-        without(span, _ -> true, clip).runs, new Run(0, damaged).without(span, clip).slices());
+    return without(span, _ -> true, clip).withoutDamage(span, clip);
   }
 
   /// Returns only the rows of a span.
@@ -74,6 +78,55 @@ record RowSet(List<Run> runs, List<Slice> damaged) {
       rest = outside.isEmpty() ? rest : rest.without(outside, clip);
     }
     return rest;
+  }
+
+  /// Removes the versions that a tombstone hides in a part of its range, including damaged ones. It
+  /// reads no row.
+  RowSet purging(RowSpan span, RangeTombstone tombstone, BiFunction<Slice, RowSpan, Slice> clip) {
+    RowSet inside = within(span, clip);
+    UnaryOperator<List<Slice>> purge =
+        slices -> slices.stream().flatMap(slice -> slice.purged(tombstone).stream()).toList();
+    RowSet rest = without(span, clip);
+    for (Run run : inside.runs) {
+      rest = rest.with(run.id(), purge.apply(run.slices()));
+    }
+    for (Slice slice : purge.apply(inside.damaged)) {
+      rest = rest.withDamaged(slice);
+    }
+    return rest;
+  }
+
+  /// Bounds the timestamps of the stand-ins, so that later writes and deletions supersede them.
+  RowSet withStandInsThrough(Timestamp newest) {
+    return new RowSet(
+        runs,
+        Loops.map(
+            damaged,
+            slice ->
+                slice.table().isStandIn() && slice.table().tsMax() > newest.packed()
+                    ? new Slice(
+                        slice.table().withTimestamps(0, newest.packed()),
+                        slice.span(),
+                        slice.bytes())
+                    : slice));
+  }
+
+  /// Marks a key's versions up to a timestamp as lost, in place of earlier such marks.
+  RowSet losing(Key key, Timestamp ts) {
+    RowSpan span = RowSpan.of(KeyRange.point(key));
+    List<Slice> kept = new ArrayList<>(damaged);
+    kept.removeIf(
+        slice ->
+            slice.span().equals(span)
+                && slice.table().isStandIn()
+                && !slice.isGap()
+                && slice.table().tsMax() <= ts.packed());
+    return new RowSet(runs, kept).withDamaged(new Slice(Table.lost(ts), span, 1));
+  }
+
+  /// Removes the damaged rows of a span.
+  RowSet withoutDamage(RowSpan span, BiFunction<Slice, RowSpan, Slice> clip) {
+    return new RowSet(runs, new Run(0, damaged).without(span, clip).slices());
   }
 
   /// Adds another shard's rows at a slot, in new runs with the ids from `firstRunId` on.
@@ -131,12 +184,26 @@ record RowSet(List<Run> runs, List<Slice> damaged) {
                     : slice));
   }
 
-  /// Extends a span by the keys of the damaged slices that overlap it.
-  RowSpan withOverlappingDamage(RowSpan span) {
-    return damaged.stream()
-        .filter(slice -> !slice.isGap() && slice.span().overlaps(span))
-        .map(slice -> RowSpan.of(slice.span().keys()))
-        .reduce(span, RowSpan::hull);
+  /// Returns the disjoint spans of keys that the damage outside gaps covers.
+  List<RowSpan> damagedSpans() {
+    List<RowSpan> spans = new ArrayList<>();
+    for (Slice slice : new Run(0, damaged).slices()) {
+      RowSpan keys = RowSpan.of(slice.span().keys());
+      if (!slice.isGap()) {
+        boolean joins = !spans.isEmpty() && spans.getLast().overlaps(keys);
+        spans.add(joins ? spans.removeLast().hull(keys) : keys);
+      }
+    }
+    return spans;
+  }
+
+  /// Whether a span overlaps a gap that was declared before a slot.
+  boolean hasGapIn(RowSpan span, long beforeSlot) {
+    return Loops.any(
+        damaged,
+        slice ->
+            slice.span().overlaps(span)
+                && slice.table().gap().filter(gap -> gap.slot() < beforeSlot).isPresent());
   }
 
   RowSet withoutGaps() {

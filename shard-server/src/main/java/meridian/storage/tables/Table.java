@@ -15,6 +15,7 @@ import meridian.storage.StateGap;
 ///
 /// @param bytes the size of the rows before compression
 /// @param historyBytes the part of `bytes` in the tree of older versions
+/// @param tsMin reads skip the rows before it, which exist only after a purge (rule M39)
 /// @param isCollected whether a merge has dropped every deletion that hides nothing
 /// @param overridesSlots whether `slotMax` replaces the slots of all rows, which another shard
 ///   wrote
@@ -70,6 +71,28 @@ record Table(
         isCollected,
         overridesSlots,
         bound);
+  }
+
+  Table withTimestamps(long min, long max) {
+    return new Table(
+        file,
+        newest,
+        history,
+        bytes,
+        historyBytes,
+        rows,
+        deletions,
+        min,
+        max,
+        slotMax,
+        isCollected,
+        overridesSlots,
+        gap);
+  }
+
+  /// Whether no file has this table's rows; see [#lost].
+  boolean isStandIn() {
+    return file == 0;
   }
 
   List<Tree> trees() {

@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
@@ -20,6 +21,7 @@ import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.storage.LogStore;
+import meridian.storage.RangeTombstone;
 import meridian.storage.RowSpan;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
@@ -107,8 +109,14 @@ public class TableStore extends TableReader implements StateStore {
   public void flush(StateFlush flush) {
     ShardId shard = flush.shard();
     long file = ++lastFile;
-    try (var out = new TableWriter(files, runs.blocks().codec(), policy.options(), file)) {
-      var writer = new FlushWriter(flush, out, runs, format, policy.options(), nextNumber());
+    // The ledger's blocks are kept for long, and would keep the deleted versions of their file too.
+    boolean hasBlocks = flush.chain().filter(chain -> !chain.blocks().isEmpty()).isPresent();
+    long archiveFile = hasBlocks ? ++lastFile : file;
+    try (var out = new TableWriter(files, runs.blocks().codec(), policy.options(), file);
+        var archive =
+            new TableWriter(files, runs.blocks().codec(), policy.options(), archiveFile)) {
+      var writer =
+          new FlushWriter(flush, out, archive, runs, format, policy.options(), nextNumber());
       if (flush.effect() instanceof StateFlush.Effect.Seals seal) {
         StoredParcel parcel = writer.seal(catalog.view(shard), seal);
         out.finish();
@@ -117,9 +125,10 @@ public class TableStore extends TableReader implements StateStore {
       }
       ShardView next = writer.write(catalog.view(shard));
       out.finish();
+      archive.finish();
       commit(shard, next);
     } catch (LogStore.NoSpace full) {
-      files.delete(file);
+      LongStream.rangeClosed(file, archiveFile).forEach(files::delete);
       reservePeakBytes = Math.max(reservePeakBytes, files.reserveBytes());
       long reserve = Math.min(reserveBytes(), reservePeakBytes);
       files.shrinkReserve(reserve - reserve / RESERVE_SHARES);
@@ -128,6 +137,13 @@ public class TableStore extends TableReader implements StateStore {
     if (flush.effect() instanceof StateFlush.Effect.DeclaresGaps) {
       // It may have taken slices out of the runs that a merge is reading.
       Space.REPAIRED.forEach(space -> discarded(shard, space, RowSpan.ALL));
+    }
+    if (flush.effect() instanceof StateFlush.Effect.Settles settles) {
+      for (RangeTombstone purged : settles.purged()) {
+        RowSpan span = RowSpan.of(purged.range());
+        discarded(shard, Space.VERSIONS, span);
+        requested.merge(new QueueId(shard, Space.VERSIONS), span, RowSpan::hull);
+      }
     }
     for (Space space : Space.values()) {
       FlushWriter.discarded(flush, space).forEach(span -> discarded(shard, space, span));
@@ -165,7 +181,7 @@ public class TableStore extends TableReader implements StateStore {
     return new MergeQueue.Settlement(
         flush.shard(),
         flush.tables(),
-        flush.effect() instanceof StateFlush.Effect.Settles(ShardMap map, var _)
+        flush.effect() instanceof StateFlush.Effect.Settles(ShardMap map, var _, var _)
             ? Optional.of(map)
             : Optional.empty());
   }
@@ -393,6 +409,13 @@ public class TableStore extends TableReader implements StateStore {
   public Compactions compactions() {
     return new Compactions(
         requested.size() + activeCompaction().stream().count(), abandonedCompactions);
+  }
+
+  /// Reads the catalog again.
+  ///
+  /// @throws StoreUnusable if it is damaged
+  protected void verifyCatalog() {
+    catalog.verify();
   }
 
   /// Returns a scrub whose findings the caller passes to [#record].

@@ -83,9 +83,13 @@ final class TreeCursor implements RowCursor {
   }
 
   private Optional<Row> next(Predicate<ByteBuffer> admits) {
-    return advance(tree.height(), admits)
-        ? Optional.of(slice.table().shown(blocks[depth].row(rows[depth])))
-        : Optional.empty();
+    while (advance(tree.height(), admits)) {
+      Row row = blocks[depth].row(rows[depth]);
+      if (row.ts() >= slice.table().tsMin()) {
+        return Optional.of(slice.table().shown(row));
+      }
+    }
+    return Optional.empty();
   }
 
   /// Moves to the next row at a depth, and returns whether there is one.

@@ -325,6 +325,27 @@ class MigrationTest {
     assertFalse(fixture.takeOne(KeysMigrated.class).floor().isBefore(readAt));
   }
 
+  /// L6: the reservation's owner would not return to release the keys that stay.
+  @Test
+  void aReservationEndsWhenOneOfItsKeysIsClosed() {
+    TxnId first = fixture.txn();
+    fixture.pass(1_900_000);
+    var starving = new TxnId(first.begin(), first.incarnation(), first.sequence(), TxnId.OFTEN);
+    TxnPart lost = fixture.part(starving, List.of(fixture.sees("a")), put("h", "1"));
+    fixture.written("a", "overwritten");
+    fixture.prepare(lost);
+    fixture.chooseAll();
+    TxnPart early = write("a");
+    fixture.prepare(early);
+    assertTrue(fixture.refusal(early.txn()).isPresent());
+
+    var _ = cede(PLANNED);
+
+    TxnPart beside = write("a");
+    fixture.prepare(beside);
+    assertTrue(fixture.isPrepared(beside.txn()));
+  }
+
   @Test
   void keysThatCannotBeCededInTimeAreOpenedAgain() {
     fixture.prepared(fixture.txn(), List.of(), put("h", "1"));

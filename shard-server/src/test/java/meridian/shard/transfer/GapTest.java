@@ -19,6 +19,7 @@ import meridian.codec.MessageCodec;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
+import meridian.entry.Configuration;
 import meridian.entry.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Key;
@@ -197,14 +198,14 @@ class GapTest {
     assertThrows(CorruptRecord.class, () -> size(C, 7));
   }
 
-  /// B answers, so each range gets its own attempts.
+  /// Rule M37. B answers, but one declaration still covers all ranges.
   @Test
   void aTransferPassesOverManyDamagedRanges() {
     for (int key = 0; key < KEYS; key += 2) {
       damageOnAAndB(key(key));
     }
     long slot = fixture.slot(A);
-    fixture.run(KEYS / 2 * 10_000_000L, A, B, C);
+    fixture.run(20_000_000, A, B, C);
     assertTrue(fixture.slot(C) > slot);
   }
 
@@ -368,16 +369,40 @@ class GapTest {
     assertEquals(Optional.of(2), size(C, 8));
   }
 
-  /// Once the handoff is chosen, B would discard the only intact copy.
+  /// Rule M41. The handoff may be chosen already, and needs C to be chosen again.
   @Test
-  void aLoggedHandoffPreventsAGap() {
+  void aLoggedHandoffDoesNotPreventAGap() {
+    damage(1);
+    propose(new Command.Remap(mapWithSplit().ceded(Timestamp.ZERO)));
+    fixture.run(10_000_000, A, C);
+
+    var c = fixture.machines.get(C).replica();
+    assertEquals(KeyRange.of(Key.EMPTY, key(3)), c.shard().range());
+    fixture.run(30_000_000, A, B, C);
+    assertEquals(Optional.of(2), size(C, 1));
+  }
+
+  /// Rule M41.
+  @Test
+  void aRemovedMemberLeavesOnlyAfterItHasFilledTheGap() {
     damage(7);
+    Configuration present = fixture.machines.get(A).replica().group().configuration();
+    propose(new Command.Configure(present.next(List.of(A, C, D))));
+    continueWithoutB();
+    assertEquals(List.of(A, C, D), members(C));
+
+    fixture.run(30_000_000, A, B, C);
+    for (NodeId node : List.of(A, C)) {
+      assertEquals(Optional.of(2), size(node, 7));
+    }
+    assertEquals(Optional.empty(), fixture.machines.get(B).node.replica(SHARD));
+  }
+
+  private void propose(Command command) {
     var a = fixture.machines.get(A);
     var out = new Effects();
-    a.replica().replica().propose(new Command.Remap(mapWithSplit().ceded(Timestamp.ZERO)), out);
+    a.replica().replica().propose(command, out);
     a.log.commit(out.writes());
-    fixture.run(30_000_000, A, C);
-    assertEquals(List.of(), a.state.gaps(SHARD));
   }
 
   @ParameterizedTest

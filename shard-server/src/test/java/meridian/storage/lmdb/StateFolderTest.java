@@ -1,5 +1,6 @@
 package meridian.storage.lmdb;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +42,7 @@ import meridian.storage.Version;
 import meridian.storage.cells.Cells;
 import meridian.storage.memory.MemoryDisk;
 import meridian.storage.tables.Scrub;
+import meridian.storage.tables.TableFiles;
 import meridian.storage.tables.TableOptions;
 import meridian.storage.upgrade.Conversion;
 import meridian.storage.upgrade.StateUpgrade;
@@ -166,6 +169,46 @@ class StateFolderTest {
         assertEquals(Optional.empty(), scrub.step(Long.MAX_VALUE, _ -> {}));
         assertTrue(readFromDevice() - before >= bytes, "pass " + pass);
       }
+    }
+  }
+
+  @Test
+  void theScrubRewritesTheCatalogsPagesThatTheDeviceHasLost() throws IOException {
+    var _ = contents();
+    Path catalog = directory.state().resolve("catalog");
+    Path file = catalog.resolve(LmdbFile.NAME);
+    LmdbFile.Meta meta = new LmdbFile(catalog).check();
+    byte[] before = Files.readAllBytes(file);
+    TableFiles.Source device =
+        (_, position, length) -> {
+          if (position == 0) {
+            throw new TableFiles.ReadError("a bad sector");
+          }
+          byte[] page = Arrays.copyOfRange(before, (int) position, (int) position + length);
+          page[9] ^= (byte) (position == meta.lastPage() * length ? 1 : 0);
+          return page;
+        };
+
+    assertEquals(2, CatalogScrub.repair(file, meta, device));
+    assertArrayEquals(before, Files.readAllBytes(file));
+  }
+
+  @Test
+  void theScrubFindsADamagedRecordOfTheCatalog() throws IOException {
+    try (DiskTableStore store = StateFolder.open(directory, MapLimits.DEFAULT, 1 << 20)) {
+      store.scrubCatalog();
+      Path catalog = directory.state().resolve("catalog");
+      LmdbFile.Meta meta = new LmdbFile(catalog).check();
+      try (var file = new RandomAccessFile(catalog.resolve(LmdbFile.NAME).toFile(), "rw")) {
+        for (long page = 2; page <= meta.lastPage(); page++) {
+          long inLastRecord = (page + 1) * meta.pageBytes() - 3;
+          file.seek(inLastRecord);
+          int intact = file.read();
+          file.seek(inLastRecord);
+          file.write(intact ^ 1);
+        }
+      }
+      assertThrows(StoreUnusable.class, store::scrubCatalog);
     }
   }
 

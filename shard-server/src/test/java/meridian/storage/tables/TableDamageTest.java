@@ -208,15 +208,20 @@ class TableDamageTest {
   }
 
   @Test
-  void aGapIncludesAllOverlappingDamageOnce() {
+  void aDeclarationIncludesOverlappingDamageAndAllThatOverlapsNoEarlierGap() {
     TableStore store = new MemoryDisk(new WireRecordFormat()).openState();
-    for (int first : List.of(0, 2, 4, 4, 8)) {
+    List.of(6, 20).forEach(key -> store.markDamaged(SHARD, extent(key, key + 1)));
+    store.flush(
+        StateFlush.of(
+            SHARD, Samples.tables(1, 0), new StateFlush.Effect.DeclaresGaps(extent(6, 7))));
+    for (int first : List.of(0, 2, 4, 4, 8, 17, 19)) {
       store.markDamaged(SHARD, extent(first, first + 3));
     }
     var declaration = new StateFlush.Effect.DeclaresGaps(extent(0, 1));
-    store.flush(StateFlush.of(SHARD, Samples.tables(1, 0), declaration));
+    store.flush(StateFlush.of(SHARD, Samples.tables(2, 0), declaration));
     assertEquals(
-        List.of(extent(0, 3), extent(2, 5), extent(4, 7)),
+        List.of(
+            extent(6, 7), extent(20, 21), extent(0, 3), extent(2, 5), extent(4, 7), extent(8, 11)),
         store.gaps(SHARD).stream().map(StateGap::extent).toList());
   }
 

@@ -45,7 +45,9 @@ public record EncryptionGuide(
           "All servers encrypt their data. Erase the former data directories and their disks.");
     }
     return obstacle(servers, map, status)
-        .map(why -> new EncryptionGuide(servers, WAIT, Optional.empty(), "Stop no server yet: " + why))
+        .map(
+            why ->
+                new EncryptionGuide(servers, WAIT, Optional.empty(), "Stop no server yet: " + why))
         .orElseGet(() -> replacing(next.get(), servers, map));
   }
 
@@ -57,7 +59,8 @@ public record EncryptionGuide(
         .flatMap(NodeReport::storage);
   }
 
-  private static Optional<String> obstacle(List<Server> servers, MapView map, ClusterStatus status) {
+  private static Optional<String> obstacle(
+      List<Server> servers, MapView map, ClusterStatus status) {
     for (MapView.Node node : map.nodes()) {
       if (node.server().isEmpty() && node.state().equals("draining")) {
         return Optional.of(

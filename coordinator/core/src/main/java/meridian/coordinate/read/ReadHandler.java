@@ -736,7 +736,7 @@ public final class ReadHandler {
       remedy = CoordinatorMessage.ReadRefused.REMEDY;
     } else if (mayFail && isEverywhere && waitedMicros >= REPAIR_MICROS) {
       code = ClientMessage.Code.INVALID_ARGUMENT;
-      remedy = "no replica has an intact copy, so restore a backup";
+      remedy = "no replica has an intact copy, so delete the range and restore a backup";
     }
     List<Reading.Range> ranges = ask.question.ranges();
     String why =

@@ -208,7 +208,7 @@ public final class DirectoryServices implements AutoCloseable {
                     .findFirst()
                     .map(
                         ("%s is not connected, and would not require a login: start it and try"
-                                    + " again, or replace it if it is lost")
+                                + " again, or replace it if it is lost")
                             ::formatted))
         .toCompletionStage()
         .toCompletableFuture()

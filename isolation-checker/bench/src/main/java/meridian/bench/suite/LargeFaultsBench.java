@@ -57,7 +57,8 @@ public final class LargeFaultsBench {
   public void run(Path data) throws BenchmarkException, IOException, InterruptedException {
     List<String> command = EvictingServer.command(setup.heapMebibytes(), setup.evictEvery());
     var size = new ClusterSize(SERVERS, 1);
-    try (ServerProcesses servers = ServerProcesses.start(command, size, ClusterVariant.DEFAULT, data);
+    try (ServerProcesses servers =
+            ServerProcesses.start(command, size, ClusterVariant.DEFAULT, data);
         Database db =
             Meridian.connect(
                 String.join(",", servers.endpoints()), Options.defaults().withTimeout(PATIENCE))) {
@@ -147,7 +148,8 @@ public final class LargeFaultsBench {
         .stream()
             .map(JsonObject.class::cast)
             .anyMatch(
-                one -> one.getString("node").equals(node) && one.getString("state").equals("retired"));
+                one ->
+                    one.getString("node").equals(node) && one.getString("state").equals("retired"));
   }
 
   /// A comparison is incomplete while a replica awaits a repair, and is then repeated.

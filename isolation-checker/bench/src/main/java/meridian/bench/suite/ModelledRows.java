@@ -14,8 +14,8 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 
-/// Rows with random keys, and a model of their values that takes one number for each batch. Several threads
-/// insert, overwrite and delete them, each its own batches.
+/// Rows with random keys, and a model of their values that takes one number for each batch. Several
+/// threads insert, overwrite and delete them, each its own batches.
 final class ModelledRows {
   static final int WRITERS = 4;
   private static final int KEY_BYTES = key(0).size();

@@ -14,6 +14,7 @@ import dev.meridian.v1.StatusRequest;
 import dev.meridian.v1.StatusResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -34,6 +35,7 @@ import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.shard.Tuning;
+import meridian.simulate.cluster.SimProcess;
 import meridian.simulate.kernel.Trace;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
@@ -204,6 +206,34 @@ class PlannedRecoveryTest {
           assertEquals(before.members(), after.members());
           assertEquals(before.configuration() + 1, after.configuration());
           assertEquals(List.of(), PendingMemberChanges.expiring(operator.map(), target));
+        });
+  }
+
+  /// N10: the shard's leader has missed the recovery's cancellation.
+  @Test
+  void aLeaderEndsItsMoveToAFencedServerByItself() {
+    play(
+        (cluster, operator) -> {
+          NodeId member = operator.join(new RegionId("r1"));
+          NodeId target = operator.join(new RegionId("r3"));
+          StalledChangeTest.move(operator, S2, List.of(SURVIVOR, member));
+          List.of(target, member).forEach(cluster::remove);
+          operator.pause(3 * SECONDS);
+          new RecoveryEpisode(cluster, operator, List.of(member, target)).recover(() -> {});
+
+          ClusterMap.Shard shard = operator.map().shard(S1).orElseThrow();
+          List<NodeId> next =
+              shard.members().stream().map(any -> any.equals(SURVIVOR) ? target : any).toList();
+          SimProcess server = cluster.process(SURVIVOR).orElseThrow();
+          var move = new ReplicaPlanner.MembershipOrder(S1, shard.configuration(), next);
+          server.spawn(() -> server.local().order(move));
+          BooleanSupplier isMoving =
+              () ->
+                  StalledChangeTest.replicas(cluster, S1).anyMatch(one -> !one.copies().isEmpty());
+          StalledChangeTest.awaitClosely(cluster, operator, isMoving);
+
+          StalledChangeTest.awaitClosely(cluster, operator, () -> !isMoving.getAsBoolean());
+          StalledChangeTest.move(operator, S1, shard.members().subList(0, 2));
         });
   }
 

@@ -12,6 +12,7 @@ import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
@@ -159,15 +160,30 @@ public final class Databases {
 
   /// Each deletion reads the record of the drop, which a rebuild may have lost (rule N40).
   private static void sweep(Database kv, KeyRange range, Key record) {
+    try {
+      scanAndDelete(kv, range, record);
+    } catch (PermanentException unreadable) {
+      if (unreadable.errorReason() != ErrorReason.UNAVAILABLE) {
+        throw unreadable;
+      }
+      deleteAtOnce(kv, range, record); // Nothing else clears keys that no replica can read.
+    }
+  }
+
+  private static void deleteAtOnce(Database kv, KeyRange range, Key record) {
+    kv.transact(
+        tx -> {
+          tx.get(record).ifPresent(any -> tx.deleteRange(range));
+        });
+  }
+
+  private static void scanAndDelete(Database kv, KeyRange range, Key record) {
     boolean mayDeleteRange = true;
     for (List<Entry> page : kv.scanInPieces(range).pages()) {
       // A shard can hold only a few range tombstones, so they are kept for large databases.
       if (mayDeleteRange && page.size() >= SWEPT_KEYS) {
         try {
-          kv.transact(
-              tx -> {
-                tx.get(record).ifPresent(any -> tx.deleteRange(range));
-              });
+          deleteAtOnce(kv, range, record);
           return;
         } catch (PermanentException refused) {
           mayDeleteRange = false;

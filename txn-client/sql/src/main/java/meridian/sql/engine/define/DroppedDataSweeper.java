@@ -10,6 +10,7 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.sql.catalog.Catalog;
@@ -72,6 +73,18 @@ public final class DroppedDataSweeper {
     if (mustStop(isOwn)) {
       return false;
     }
+    try {
+      return scanAndDelete(dropped, range, isOwn);
+    } catch (PermanentException unreadable) {
+      // Only a range deletion clears keys that no replica can read (rule M39).
+      if (unreadable.errorReason() != ErrorReason.UNAVAILABLE || !deleteAtOnce(dropped, range)) {
+        throw unreadable;
+      }
+      return true;
+    }
+  }
+
+  private boolean scanAndDelete(Definition.Dropped dropped, KeyRange range, boolean isOwn) {
     long deleted = 0;
     long bytes = 0;
     var keys = new ArrayList<Key>();
