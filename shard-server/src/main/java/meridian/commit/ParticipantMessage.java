@@ -159,6 +159,11 @@ public sealed interface ParticipantMessage extends Message {
           shard, generation, id, keys, mode, Timestamp.ZERO, false, Optional.empty(), false, true);
     }
 
+    /// Returns the number of reads that this request stands for.
+    public int readCount() {
+      return isGroup ? ranges.size() : 1;
+    }
+
     /// Returns this group with only some of its keys.
     public ReadRequest withKeys(List<Reading.Range> keys) {
       return ofGroup(shard, generation, id, keys, mode);

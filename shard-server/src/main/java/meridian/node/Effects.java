@@ -21,11 +21,15 @@ public final class Effects {
   /// @param what a human-readable description of both outcomes
   public record Contradiction(TxnId txn, String what) {}
 
+  /// A request to a shard that serves a client's read. Only request timelines use it.
+  public record ReadCause(long shardRead, NodeId client, long request) {}
+
   private final List<LogWrite> writes = new ArrayList<>();
   private final List<Send> sends = new ArrayList<>();
   private final List<Send> sendsAhead = new ArrayList<>();
   private final List<StateFlush> flushes = new ArrayList<>();
   private final List<Contradiction> contradictions = new ArrayList<>();
+  private final List<ReadCause> readCauses = new ArrayList<>();
   private OptionalLong wakeMicros = OptionalLong.empty();
 
   /// Queues a log write. Writes become durable in order, atomically with the rest of their batch.
@@ -54,6 +58,15 @@ public final class Effects {
   /// next tick. The call may come earlier, so the node repeats the request in each turn.
   public void wakeAfter(long micros) {
     wakeMicros = OptionalLong.of(Math.min(micros, wakeMicros.orElse(micros)));
+  }
+
+  /// Notes that a request to a shard serves a client's read, whose id is a different one.
+  public void readsFor(long shardRead, NodeId client, long request) {
+    readCauses.add(new ReadCause(shardRead, client, request));
+  }
+
+  public List<ReadCause> readCauses() {
+    return readCauses;
   }
 
   public OptionalLong wakeMicros() {

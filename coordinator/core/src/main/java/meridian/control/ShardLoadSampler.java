@@ -41,6 +41,8 @@ public final class ShardLoadSampler {
   public void count(Message message) {
     if (message instanceof ParticipantMessage.PrepareTxn m) {
       count(m.shard(), m.part()::keys);
+    } else if (message instanceof ParticipantMessage.ReadRequest m && m.isGroup()) {
+      m.ranges().forEach(key -> count(m.shard(), () -> Stream.of(key.keys())));
     } else if (message instanceof ParticipantMessage.ReadRequest m) {
       count(m.shard(), () -> m.ranges().stream().map(Reading.Range::keys));
     } else if (message instanceof LeaderlessMessage.Propose m) {

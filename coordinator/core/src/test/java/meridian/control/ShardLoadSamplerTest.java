@@ -39,6 +39,15 @@ class ShardLoadSamplerTest {
   }
 
   @Test
+  void countsEachKeyOfAGroup() {
+    ShardLoadSampler traffic = new ShardLoadSampler();
+    List<Reading.Range> keys =
+        List.of(Reading.Range.point(Key.utf8("a")), Reading.Range.point(Key.utf8("b")));
+    traffic.count(ParticipantMessage.ReadRequest.ofGroup(SHARD, 1, 1, keys, Reading.Mode.STRICT));
+    assertEquals(2, traffic.take(Duration.ofSeconds(1)).get(SHARD).total());
+  }
+
+  @Test
   void findsNoneWhereOneKeyHasNearlyAll() {
     assertEquals(Optional.empty(), load(i -> i % 10 == 0 ? i : 500).middle());
   }

@@ -79,6 +79,7 @@ public final class CoordinatorFixture {
   private static final Ballot FIRST = new Ballot(1, A);
 
   public final List<Effects.Send> sent = new ArrayList<>();
+  public final List<Effects.ReadCause> readCauses = new ArrayList<>();
   final Map<NodeId, String> logins = new TreeMap<>();
   final List<String> contradictions = new ArrayList<>();
   public final Set<Feature> unused = EnumSet.noneOf(Feature.class);
@@ -227,6 +228,7 @@ public final class CoordinatorFixture {
     inputs.forEach(input -> coordinator.step(input, now(), out));
     coordinator.finish(now(), out);
     wakeMicros = out.wakeMicros();
+    readCauses.addAll(out.readCauses());
     out.contradictions().forEach(found -> contradictions.add(found.what()));
     assertTrue(out.writes().isEmpty(), "a coordinator keeps nothing on disk");
     sent.addAll(out.sendsAhead());

@@ -34,7 +34,8 @@ public final class IdleDetector {
       return;
     }
     long present = now.monotonicMicros() / PERIOD_MICROS;
-    count = present == period ? count + 1 : 1;
+    int requests = message instanceof ParticipantMessage.ReadRequest read ? read.readCount() : 1;
+    count = present == period ? count + requests : requests;
     period = present;
     if (count > QUIET_MAX) {
       busyUntilMicros = now.monotonicMicros() + 2 * PERIOD_MICROS;

@@ -1,5 +1,6 @@
 package meridian.coordinate.read;
 
+import meridian.txn.Projection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -124,7 +125,11 @@ final class ReadGroups {
         && m.ranges().size() <= keysMax
         && m.claim().isEmpty()
         && m.at().equals(Timestamp.ZERO)
-        && !Loops.any(m.ranges(), range -> !range.keys().isPoint());
+        && !Loops.any(m.ranges(), range -> !isOfOneRow(range));
+  }
+
+  private static boolean isOfOneRow(Reading.Range range) {
+    return range.keys().isPoint() && range.projection() == Projection.Plain.ROWS;
   }
 
   int inFlight() {
@@ -191,8 +196,11 @@ final class ReadGroups {
 
   private void send(long id, Group group, Effects out) {
     sent.put(id, group);
-    if (group.mode == Reading.Mode.STRICT) {
-      group.places.forEach(_ -> load.asked(group.shard.id()));
+    for (Place place : group.places) {
+      out.readsFor(id, place.member.client, place.member.request.id());
+      if (group.mode == Reading.Mode.STRICT) {
+        load.asked(group.shard.id());
+      }
     }
     out.send(
         group.to,

@@ -426,6 +426,7 @@ public final class ReadHandler {
       return;
     }
     asked.put(id, ask);
+    out.readsFor(id, ask.fetch.client, ask.fetch.request.id());
     ask.beganMicros = ask.tries == 0 ? now.monotonicMicros() : ask.beganMicros;
     ask.nextMicros = resendMicros(ask, now);
     ask.to = target(ask, now);

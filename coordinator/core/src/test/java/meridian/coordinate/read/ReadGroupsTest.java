@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import meridian.node.Effects;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -131,6 +132,18 @@ final class ReadGroupsTest {
     assertEquals(List.of("2:[a]"), answers());
     reply(groups.getFirst(), false, "x");
     assertEquals(List.of("1:[x, a]"), answers());
+  }
+
+  @Test
+  void everyShardRequestNamesTheReadsThatItServes() {
+    long group = turn(strict(1, "a"), strict(2, "b")).getFirst().id();
+    long lone = turn(strict(3, "c")).getFirst().id();
+    assertEquals(
+        List.of(
+            new Effects.ReadCause(group, CLIENT, 1),
+            new Effects.ReadCause(group, CLIENT, 2),
+            new Effects.ReadCause(lone, CLIENT, 3)),
+        fixture.readCauses);
   }
 
   @Test

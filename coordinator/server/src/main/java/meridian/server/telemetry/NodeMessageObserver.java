@@ -64,6 +64,13 @@ final class NodeMessageObserver implements MessageObserver {
       case LeaderlessMessage.ToReplica request ->
           TracedOperation.askedBy(request)
               .ifPresent(subject -> replicaAsked(from, request.shard(), subject, notes));
+      case ParticipantMessage.ReadRequest read -> {
+        var subject = new TracedOperation.Read(read.id());
+        replicaAsked(from, read.shard(), subject, notes);
+        for (int further = 1; further < read.readCount(); further++) {
+          replicas.requested(read.shard(), subject);
+        }
+      }
       case ParticipantMessage request ->
           TracedOperation.askedBy(request)
               .ifPresent(subject -> replicaAsked(from, request.shard(), subject, notes));
@@ -107,6 +114,7 @@ final class NodeMessageObserver implements MessageObserver {
 
   @Override
   public void turnEnded(int inputs, Now now, Effects out) {
+    out.readCauses().forEach(requests::caused);
     tracer.waitingForDisk(out.sends());
     inputsMax = Math.max(inputsMax, inputs);
     if (now.monotonicMicros() >= sampleDueMicros) {

@@ -1,5 +1,6 @@
 package meridian.server.telemetry;
 
+import meridian.node.Effects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ final class RequestTracker {
 
   private final Map<Id, TrackedRequest> requests = new HashMap<>();
 
-  /// The requests that each transaction or read serves. A batch of programs serves several.
+  /// The requests that each transaction or read serves. A batch or a group serves several.
   private final Map<TracedOperation, List<TrackedRequest>> bySubject = new HashMap<>();
 
   private final SplittableRandom random = new SplittableRandom();
@@ -110,18 +111,23 @@ final class RequestTracker {
     return bySubject.getOrDefault(subject, List.of());
   }
 
-  /// Associates an outgoing shard read (`effect`) with the client request that it serves, based on
-  /// the incoming message that triggered it (`cause`). They cannot be matched by id, because the
-  /// coordinator gives shard reads ids of its own.
+  /// Associates a quorum read, or the votes of a strict read of several shards (`effect`), with the
+  /// client's read that has just arrived (`cause`). They cannot be matched by id, because the
+  /// coordinator gives them ids of its own.
   void caused(Input.Deliver cause, Message effect) {
     if (cause.message() instanceof ClientMessage.Read read) {
-      TrackedRequest request = requests.get(new Id(cause.from(), read.id()));
-      if (request != null) {
-        TracedOperation.askedBy(effect).ifPresent(subject -> bind(subject, request));
-      }
-    } else if (effect instanceof ParticipantMessage.ReadRequest next) {
-      TracedOperation.answeredBy(
-          cause.message(), (subject, _) -> inherit(subject, new TracedOperation.Read(next.id())));
+      TracedOperation.askedBy(effect).ifPresent(subject -> bind(subject, cause.from(), read.id()));
+    }
+  }
+
+  void caused(Effects.ReadCause cause) {
+    bind(new TracedOperation.Read(cause.shardRead()), cause.client(), cause.request());
+  }
+
+  private void bind(TracedOperation subject, NodeId client, long id) {
+    TrackedRequest request = requests.get(new Id(client, id));
+    if (request != null) {
+      bind(subject, request);
     }
   }
 
@@ -222,11 +228,8 @@ final class RequestTracker {
 
   private void unbind(TrackedRequest request) {
     for (TracedOperation subject : request.subjects()) {
-      List<TrackedRequest> served = bySubject.remove(subject);
-      if (served != null && served.size() > 1) {
-        served.remove(request);
-        bySubject.put(subject, served);
-      }
+      bySubject.computeIfPresent(
+          subject, (_, served) -> served.remove(request) && served.isEmpty() ? null : served);
     }
   }
 }
