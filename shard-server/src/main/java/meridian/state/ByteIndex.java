@@ -1,6 +1,5 @@
 package meridian.state;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,23 +55,18 @@ public final class ByteIndex {
     }
     hashes[size] = hash;
     addresses[size] = chunks.allocate(Integer.BYTES + string.length);
-    chunks.at(addresses[size]).putInt(string.length).put(string);
+    chunks.putBytes(chunks.putInt(addresses[size], string.length), string);
     place(size);
     return size++;
   }
 
   byte[] get(int number) {
-    ByteBuffer record = chunks.at(addresses[number]);
-    byte[] string = new byte[record.getInt()];
-    record.get(string);
-    return string;
+    return chunks.getBytes(addresses[number] + Integer.BYTES, chunks.getInt(addresses[number]));
   }
 
   private boolean matches(int number, byte[] string) {
-    ByteBuffer record = chunks.at(addresses[number]);
-    int length = record.getInt();
-    int start = record.arrayOffset() + record.position();
-    return Arrays.equals(record.array(), start, start + length, string, 0, string.length);
+    return chunks.getInt(addresses[number]) == string.length
+        && chunks.startsWith(addresses[number] + Integer.BYTES, string);
   }
 
   private void grow() {

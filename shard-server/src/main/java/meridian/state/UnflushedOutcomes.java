@@ -1,6 +1,5 @@
 package meridian.state;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -16,8 +15,6 @@ import meridian.storage.TxnRecord;
 /// The transaction outcomes of a memtable. A plain commit takes no object of its own, for the same
 /// reason as in [UnflushedVersions].
 final class UnflushedOutcomes {
-  private static final int ID_BYTES = 3 * Long.BYTES + Integer.BYTES;
-
   private sealed interface Detail {}
 
   /// A plain commit. Transactions with the same participants share an instance.
@@ -36,7 +33,7 @@ final class UnflushedOutcomes {
   private long[] timestamps = {};
 
   void put(TxnRecord outcome) {
-    int number = ids.add(encode(outcome.txn()));
+    int number = ids.add(PackedTxnIds.pack(outcome.txn()));
     if (number == details.size()) {
       details.add(NONE);
     }
@@ -52,14 +49,14 @@ final class UnflushedOutcomes {
   }
 
   void remove(TxnId txn) {
-    int number = ids.find(encode(txn));
+    int number = ids.find(PackedTxnIds.pack(txn));
     if (number != ByteIndex.ABSENT) {
       details.set(number, NONE);
     }
   }
 
   Optional<TxnRecord> get(TxnId txn) {
-    int number = ids.find(encode(txn));
+    int number = ids.find(PackedTxnIds.pack(txn));
     return number == ByteIndex.ABSENT ? Optional.empty() : outcome(number, txn);
   }
 
@@ -67,8 +64,7 @@ final class UnflushedOutcomes {
   List<TxnRecord> all() {
     List<TxnRecord> all = new ArrayList<>(details.size());
     for (int number = 0; number < details.size(); number++) {
-      ByteBuffer id = ByteBuffer.wrap(ids.get(number));
-      var txn = new TxnId(new Timestamp(id.getLong()), id.getLong(), id.getLong(), id.getInt());
+      TxnId txn = PackedTxnIds.unpack(ids.get(number));
       outcome(number, txn).ifPresent(all::add);
     }
     return all;
@@ -82,14 +78,5 @@ final class UnflushedOutcomes {
                   txn, new Decision.Commit(new Timestamp(timestamps[number])), participants));
       case Other(var outcome) -> outcome;
     };
-  }
-
-  private static byte[] encode(TxnId txn) {
-    return ByteBuffer.allocate(ID_BYTES)
-        .putLong(txn.begin().packed())
-        .putLong(txn.incarnation())
-        .putLong(txn.sequence())
-        .putInt(txn.attempt())
-        .array();
   }
 }

@@ -1,6 +1,5 @@
 package meridian.state;
 
-import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -128,7 +127,7 @@ final class UnflushedVersions {
   Version takeBack(Key key) {
     int number = keys.find(key.unsafeBytes());
     Version version = decode(newest[number]);
-    newest[number] = records.at(newest[number]).getLong();
+    newest[number] = records.getLong(newest[number]);
     counts[number]--;
     return version;
   }
@@ -207,7 +206,7 @@ final class UnflushedVersions {
             ? newest[number]
             : Objects.requireNonNull(longHistories.get(number))[last - skipped];
     for (int i = skipped; i < index; i++) {
-      address = records.at(address).getLong();
+      address = records.getLong(address);
     }
     return address;
   }
@@ -218,30 +217,30 @@ final class UnflushedVersions {
     long address =
         records.allocate(
             Long.BYTES + Integer.BYTES + (isPacked ? 2 * Long.BYTES + value.length : 0));
-    ByteBuffer record = records.at(address).putLong(previous);
+    long next = records.putLong(address, previous);
     if (isPacked) {
-      record.putInt(version.value().isPresent() ? value.length : DELETED);
-      record.putLong(version.ts().packed()).putLong(version.slot()).put(value);
+      next = records.putInt(next, version.value().isPresent() ? value.length : DELETED);
+      next = records.putLong(next, version.ts().packed());
+      records.putBytes(records.putLong(next, version.slot()), value);
     } else {
-      record.putInt(~unpacked.size());
+      records.putInt(next, ~unpacked.size());
       unpacked.add(version);
     }
     return address;
   }
 
   private Version decode(long address) {
-    ByteBuffer record = records.at(address + Long.BYTES);
-    int length = record.getInt();
+    int length = records.getInt(address + Long.BYTES);
     if (length < 0) {
       return unpacked.get(~length);
     }
-    var ts = new Timestamp(record.getLong());
-    long slot = record.getLong();
+    long fields = address + Long.BYTES + Integer.BYTES;
+    var ts = new Timestamp(records.getLong(fields));
+    long slot = records.getLong(fields + Long.BYTES);
     if (length == DELETED) {
       return new Version(ts, slot, Optional.empty());
     }
-    byte[] value = new byte[length];
-    record.get(value);
+    byte[] value = records.getBytes(fields + 2 * Long.BYTES, length);
     return new Version(ts, slot, Optional.of(Value.wrap(value)));
   }
 }

@@ -216,6 +216,9 @@ public final class LockTable {
 
   /// Returns whether any transaction in the table writes within a range.
   public boolean writesIn(KeyRange range) {
+    if (isEmpty()) {
+      return false;
+    }
     NavigableMap<TxnId, Key> found = new TreeMap<>();
     writersIn(range, found);
     return !found.isEmpty() || (!deleters.isEmpty() && deletedRanges().anyMatch(range::overlaps));

@@ -1,6 +1,6 @@
 package meridian.validation;
 
-import java.util.ArrayList;
+import meridian.model.Loops;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -34,8 +34,10 @@ public final class RangeValidation {
 
   public RangeValidation(TxnPart part, WorkLimits budgets) {
     this.budgets = budgets;
-    this.ranges = new ArrayList<>(part.reads());
-    ranges.removeIf(read -> read.range().isPoint());
+    this.ranges =
+        Loops.any(part.reads(), read -> !read.range().isPoint())
+            ? part.reads().stream().filter(read -> !read.range().isPoint()).toList()
+            : List.of();
   }
 
   public boolean isDone() {

@@ -83,6 +83,9 @@ final class CoordinatorStream {
   private final ConcurrentLinkedQueue<Outgoing> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isFlushPlanned = new AtomicBoolean();
 
+  /// The frame that `flush` fills. Confined to the event loop.
+  private final WireWriter outgoing = new WireWriter();
+
   /// The active stream. Events from older streams are ignored.
   private Optional<ActiveStream> current = Optional.empty();
 
@@ -193,16 +196,17 @@ final class CoordinatorStream {
       waiting.clear();
       return;
     }
-    var frame = new WireWriter();
+    outgoing.reset();
     for (Outgoing next = waiting.poll(); next != null; next = waiting.poll()) {
-      ClientFrame.add(frame, next.request, next.notes);
-      if (frame.size() >= ClientFrame.BYTES_ENOUGH) {
-        current.get().write(frame.toByteArray());
-        frame.reset();
+      ClientFrame.add(outgoing, next.request, next.notes);
+      if (outgoing.size() >= ClientFrame.BYTES_ENOUGH) {
+        current.get().write(outgoing.toByteArray());
+        outgoing.reset();
       }
     }
-    if (frame.size() > 0) {
-      current.get().write(frame.toByteArray());
+    if (outgoing.size() > 0) {
+      current.get().write(outgoing.toByteArray());
+      outgoing.reset(); // This frees a large buffer.
     }
   }
 

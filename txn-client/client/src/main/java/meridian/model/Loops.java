@@ -46,6 +46,9 @@ public final class Loops {
     if (elements.size() == 1) {
       return List.of(function.apply(elements.getFirst()));
     }
+    if (elements.size() == 2) {
+      return List.of(function.apply(elements.getFirst()), function.apply(elements.getLast()));
+    }
     List<R> results = new ArrayList<>(elements.size());
     for (T element : elements) {
       results.add(function.apply(element));

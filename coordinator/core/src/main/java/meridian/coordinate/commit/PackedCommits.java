@@ -1,6 +1,6 @@
 package meridian.coordinate.commit;
 
-import java.nio.ByteBuffer;
+import meridian.state.PackedTxnIds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -58,7 +58,7 @@ final class PackedCommits {
   }
 
   Optional<Commit> find(TxnId txn) {
-    byte[] id = bytes(txn);
+    byte[] id = PackedTxnIds.pack(txn);
     return current.find(id).or(() -> previous.find(id));
   }
 
@@ -66,7 +66,7 @@ final class PackedCommits {
     if (current.ids.size() >= limits.inFlightMax()) {
       rotate();
     }
-    current.put(bytes(txn), commit, now);
+    current.put(PackedTxnIds.pack(txn), commit, now);
   }
 
   /// Evicts a generation once its newest commit has expired.
@@ -84,14 +84,5 @@ final class PackedCommits {
   private void rotate() {
     previous = current;
     current = new Generation();
-  }
-
-  private static byte[] bytes(TxnId txn) {
-    return ByteBuffer.allocate(3 * Long.BYTES + Integer.BYTES)
-        .putLong(txn.begin().packed())
-        .putLong(txn.incarnation())
-        .putLong(txn.sequence())
-        .putInt(txn.attempt())
-        .array();
   }
 }
