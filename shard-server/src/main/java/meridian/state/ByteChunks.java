@@ -1,10 +1,10 @@
 package meridian.state;
 
-import java.util.Arrays;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Append-only records in a few large arrays, which cost the garbage collector almost nothing.

@@ -1,12 +1,12 @@
 package meridian.validation;
 
-import meridian.model.Loops;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;

@@ -434,8 +434,9 @@ public final class Database implements AutoCloseable {
       return read(how, tx -> tx.get(key));
     }
     return new Runner(driver, memory, readingOptions(how), recording, ClientListener.Kind.READ)
-        .runInSession(new SingleOperation<Optional<Entry>>((tx, then) -> tx.get(key, then)), false)
+        .runInSession(SingleOperation.reading(List.of(key)), false)
         .value()
+        .getFirst()
         .map(Entry::value);
   }
 

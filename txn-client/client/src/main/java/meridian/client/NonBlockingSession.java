@@ -17,7 +17,6 @@ import meridian.txn.CausalContext;
 import meridian.txn.Entry;
 import meridian.txn.Reading;
 import meridian.txn.Stretch;
-import meridian.txn.TxnBody;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
@@ -41,7 +40,7 @@ public final class NonBlockingSession {
   /// Reads keys in one read-only transaction, and reports their entries in the same order.
   public void getAll(
       List<Key> keys, ReadOptions how, Consumer<CallbackResult<List<Optional<Entry>>>> done) {
-    read(new SingleOperation<>((attempt, then) -> attempt.getAll(keys, then)), how, done);
+    read(SingleOperation.reading(keys), how, done);
   }
 
   /// Reads the rows that one response holds from the start of a range, or from its end. There may
@@ -90,8 +89,8 @@ public final class NonBlockingSession {
         result -> done.accept(conclude(result, true, commit -> commit.orElseThrow())));
   }
 
-  private void transact(TxnOptions options, TxnBody body, Consumer<TxnResult> done) {
-    driver.runInSession(session -> session.transact(memory, options, body, done));
+  private void transact(TxnOptions options, SingleOperation<?> body, Consumer<TxnResult> done) {
+    driver.runInSession(session -> body.start(session, memory, options, done));
   }
 
   /// @param value computes the result of a success from its commit timestamp

@@ -3,6 +3,7 @@ package meridian.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import meridian.history.Recorder;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
@@ -83,23 +84,25 @@ final class Runner implements TxnBody {
 
   /// Starts the transaction.
   Runner start() {
-    return observations.submit(() -> submit(this));
+    return submit(session -> session.transact(memory, options, this, this::finished));
   }
 
-  private Runner submit(TxnBody body) {
-    ask(
-        session ->
-            underway =
-                Optional.of(
-                    session.transact(
-                        memory, options, body, result -> steps.post(new Step.Finished(result)))));
-    return this;
+  private Runner submit(Function<Session, OperationHandle> start) {
+    return observations.submit(
+        () -> {
+          ask(session -> underway = Optional.of(start.apply(session)));
+          return this;
+        });
+  }
+
+  private void finished(TxnResult result) {
+    steps.post(new Step.Finished(result));
   }
 
   /// Starts a transaction that the session runs by itself, and waits for its result. No history
   /// records it.
   <T> Result<T> runInSession(SingleOperation<T> operation, boolean writes) {
-    observations.submit(() -> submit(operation));
+    submit(session -> operation.start(session, memory, options, this::finished));
     TxnResult result = ((Step.Finished) take()).result();
     hasWritten = writes && operation.hasResult();
     try {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
 import meridian.model.ErrorReason;
@@ -85,6 +86,10 @@ final class TxnRetryLoop implements OperationHandle {
 
   private boolean isOver;
 
+  /// See [#beginAfter].
+  private Optional<Function<RetryingRequest.RequestCallbacks, RetryingRequest>> firstRequest =
+      Optional.empty();
+
   private Optional<HeldTurns> turns = Optional.empty();
 
   /// The keys that the current attempt claims with its first read.
@@ -121,6 +126,14 @@ final class TxnRetryLoop implements OperationHandle {
         () -> finish(aborted(Kind.DEADLINE, "no coordinator could be reached in time")));
   }
 
+  /// Starts a transaction whose first request has already ended.
+  ///
+  /// @param ended reports that end to the request's callbacks, and returns the request
+  void beginAfter(Function<RetryingRequest.RequestCallbacks, RetryingRequest> ended) {
+    firstRequest = Optional.of(ended);
+    begin();
+  }
+
   @Override
   public void abandon() {
     step.abandon();
@@ -139,6 +152,11 @@ final class TxnRetryLoop implements OperationHandle {
   }
 
   RetryingRequest ask(RetryingRequest.RequestCallbacks asker) {
+    if (firstRequest.isPresent()) {
+      var ended = firstRequest.get();
+      firstRequest = Optional.empty();
+      return ended.apply(asker);
+    }
     long dueMicros = dueMicros();
     return requests.ask(asker, dueMicros, dueMicros);
   }

@@ -1,6 +1,5 @@
 package meridian.coordinate.commit;
 
-import meridian.state.PackedTxnIds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -13,6 +12,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.node.Now;
 import meridian.state.ByteIndex;
+import meridian.state.PackedTxnIds;
 
 /// Caches recent commits without programs, like an [OutcomeCache] but without an object for each.
 /// Cached outcomes survive young collections, and copying them would dominate a leader's pauses.

@@ -1,6 +1,5 @@
 package meridian.coordinate.read;
 
-import meridian.txn.Projection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -23,6 +22,7 @@ import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
+import meridian.txn.Projection;
 import meridian.txn.Reading;
 
 /// Sends the point reads of one turn to each shard as one request (rule S30). A group is sent only

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import meridian.node.Effects;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -24,6 +23,7 @@ import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.node.Effects;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;

@@ -1,6 +1,5 @@
 package meridian.server.telemetry;
 
-import meridian.node.Effects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import meridian.model.ShardId;
 import meridian.model.Span;
 import meridian.model.TxnId;
 import meridian.model.Write;
+import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.txn.ClientMessage;
 import meridian.wire.TraceNote;

@@ -28,6 +28,7 @@ import meridian.client.RetriableException;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.client.Watch;
+import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -93,12 +94,20 @@ public final class MeridianStore implements Store {
   @Override
   public Done run(Op op) {
     try {
+      if (op instanceof Op.Get(String key) && isSingleGet()) {
+        var _ = connection().get(Key.utf8(key), access.readOptions());
+        return new Done(Ending.COMMITTED, 1);
+      }
       return new Done(Ending.COMMITTED, attempt(connection(), op).attempts());
     } catch (RetriableException refused) {
       return new Done(Ending.ABORTED, 1);
     } catch (UnknownOutcomeException unknown) {
       return new Done(Ending.UNKNOWN, 1);
     }
+  }
+
+  private boolean isSingleGet() {
+    return access.mode() != AccessOptions.Mode.PROGRAMS && !access.readsInTransactions();
   }
 
   /// Returns the connections in round-robin order, so that all carry the same load.
@@ -131,7 +140,7 @@ public final class MeridianStore implements Store {
   private Result<?> interactively(Database db, Op op) {
     return switch (op) {
       case Op.Get(String key) -> read(db, tx -> tx.get(Key.utf8(key)));
-      case Op.Put(String key, String value) -> db.execute(tx -> put(tx, key, value));
+      case Op.Put(String key, String value) -> put(db, key, value);
       case Op.Transfer transfer -> db.execute(tx -> InteractiveOperations.run(tx, transfer));
       case Op.Order order -> db.execute(tx -> InteractiveOperations.run(tx, order));
       case Op.Payment payment -> db.execute(tx -> InteractiveOperations.run(tx, payment));
@@ -147,6 +156,13 @@ public final class MeridianStore implements Store {
                 return before;
               });
     };
+  }
+
+  /// Writes as `Database.put` does, which is always strict.
+  private Result<?> put(Database db, String key, String value) {
+    return access.isolation() == Isolation.STRICT_SERIALIZABLE
+        ? db.execute(new Batch().put(Key.utf8(key), Value.utf8(value)))
+        : db.execute(tx -> put(tx, key, value));
   }
 
   private <T> Result<T> read(Database db, ReadWork<T, RuntimeException> work) {
