@@ -2,10 +2,9 @@ package meridian.config;
 
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import meridian.files.SecretFile;
 import meridian.server.auth.Secrets;
 
 /// The secret that lets a monitoring system use a node's health address without a user account.
@@ -40,8 +39,8 @@ public record HealthToken(String hash) {
     if (file.isEmpty()) {
       return Optional.empty();
     }
-    try (InputStream in = Files.newInputStream(file.get())) {
-      String token = Secrets.firstLine(in).strip();
+    try {
+      String token = SecretFile.read(file.get()).strip();
       if (token.matches("\\p{Graph}{16,1024}")) {
         return Optional.of(new HealthToken(Secrets.hash(token)));
       }

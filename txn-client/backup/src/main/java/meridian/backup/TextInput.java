@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.io.input.ReaderInputStream;
 
 /// Decodes a file to import. Its byte order mark determines the encoding. Without one, the file is
 /// in the encoding that the user has named, or else in UTF-8.
@@ -30,16 +31,7 @@ public final class TextInput {
   /// Returns the characters of a stream, without a byte order mark.
   public static BufferedReader open(InputStream from, Optional<Charset> encoding)
       throws IOException {
-    BOMInputStream bytes =
-        BOMInputStream.builder()
-            .setInputStream(from)
-            .setByteOrderMarks(
-                ByteOrderMark.UTF_8,
-                ByteOrderMark.UTF_16BE,
-                ByteOrderMark.UTF_16LE,
-                ByteOrderMark.UTF_32BE,
-                ByteOrderMark.UTF_32LE)
-            .get();
+    BOMInputStream bytes = withoutMark(from);
     Charset charset =
         bytes.hasBOM()
             ? Charset.forName(bytes.getBOMCharsetName())
@@ -52,6 +44,32 @@ public final class TextInput {
                 .onMalformedInput(CodingErrorAction.REPLACE)
                 .onUnmappableCharacter(CodingErrorAction.REPLACE)
                 .replaceWith(String.valueOf(NOT_TEXT))));
+  }
+
+  /// Returns the bytes of a script without a byte order mark, and in UTF-8 if it had one. The bytes
+  /// of any other script stay unchanged, since it may declare their encoding itself.
+  public static InputStream script(InputStream from) throws IOException {
+    BOMInputStream bytes = withoutMark(from);
+    if (!bytes.hasBOM() || bytes.hasBOM(ByteOrderMark.UTF_8)) {
+      return bytes;
+    }
+    return ReaderInputStream.builder()
+        .setReader(
+            new InputStreamReader(bytes, Charset.forName(bytes.getBOMCharsetName()).newDecoder()))
+        .setCharset(StandardCharsets.UTF_8)
+        .get();
+  }
+
+  private static BOMInputStream withoutMark(InputStream from) throws IOException {
+    return BOMInputStream.builder()
+        .setInputStream(from)
+        .setByteOrderMarks(
+            ByteOrderMark.UTF_8,
+            ByteOrderMark.UTF_16BE,
+            ByteOrderMark.UTF_16LE,
+            ByteOrderMark.UTF_32BE,
+            ByteOrderMark.UTF_32LE)
+        .get();
   }
 
   /// Whether a text was decoded from valid bytes.

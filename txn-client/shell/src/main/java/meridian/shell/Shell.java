@@ -2,12 +2,16 @@ package meridian.shell;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import meridian.backup.TextInput;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
 import meridian.model.Isolation;
@@ -80,6 +84,12 @@ final class Shell implements AutoCloseable {
     return code;
   }
 
+  /// Carries out a script that is in UTF-8, or begins with a byte order mark.
+  int runScript(InputStream bytes, boolean keepsGoing) throws IOException {
+    var text = new InputStreamReader(TextInput.script(bytes), StandardCharsets.UTF_8);
+    return runScript(new BufferedReader(text), keepsGoing);
+  }
+
   /// Carries out a script, line by line as it comes.
   ///
   /// @return the exit code of the first command that failed, or OK
@@ -90,8 +100,7 @@ final class Shell implements AutoCloseable {
     int start = 1;
     for (String line = script.readLine(); line != null; line = script.readLine()) {
       number++;
-      // Skip the byte order mark that some editors write.
-      text.append(number == 1 && line.startsWith("\uFEFF") ? line.substring(1) : line).append('\n');
+      text.append(line).append('\n');
       if (isComplete(text.toString())) {
         int next = run(text.toString(), "line " + start + ": ", keepsGoing);
         code = code == ExitCode.OK ? next : code;

@@ -1,8 +1,6 @@
 package meridian.shell;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -65,7 +63,7 @@ public final class ShellRunner {
     Runtime.getRuntime().addShutdownHook(hook);
     try {
       return options.commands().isEmpty()
-          ? shell.runScript(standardInput(), options.keepsGoing())
+          ? shell.runScript(System.in, options.keepsGoing())
           : runCommands(shell, options);
     } finally {
       try {
@@ -98,9 +96,5 @@ public final class ShellRunner {
       }
       return new Console(shell, terminal, options.history()).run();
     }
-  }
-
-  private static BufferedReader standardInput() {
-    return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
   }
 }

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -363,11 +366,14 @@ class ShellTest {
     assertEquals(ExitCode.OK, shell.runScript(script, false));
   }
 
-  /// Some editors start a UTF-8 file with this mark. It is not part of the first command.
+  /// Some editors start a file with this mark. It is not part of the first command.
   @Test
-  void skipsAByteOrderMark() throws IOException {
-    assertEquals(ExitCode.OK, script("\uFEFFput a 1\n", false));
-    assertPrintsAfterwards("1", "get a");
+  void aByteOrderMarkNamesTheEncoding() throws IOException {
+    for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      byte[] script = ("\uFEFFput a é" + encoding + "\r\n").getBytes(encoding);
+      assertEquals(ExitCode.OK, shell.runScript(new ByteArrayInputStream(script), false));
+      assertPrintsAfterwards("é" + encoding, "get a");
+    }
   }
 
   @Test

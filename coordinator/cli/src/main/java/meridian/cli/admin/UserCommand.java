@@ -11,7 +11,9 @@ import java.util.Optional;
 import meridian.admin.Routes;
 import meridian.admin.UserInfo;
 import meridian.admin.UserRequest;
+import meridian.config.ClusterFile;
 import meridian.exit.ExitCode;
+import meridian.files.SecretFile;
 import meridian.server.auth.Secrets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -154,10 +156,12 @@ final class UserCommand extends RightsCommand<UserInfo> {
   /// The first line of a file, or of standard input for `-`.
   static String readPassword(CommandSpec spec, Path file) {
     try (InputStream in = file.equals(Path.of("-")) ? System.in : Files.newInputStream(file)) {
-      return Secrets.firstLine(in);
+      return SecretFile.read(in);
     } catch (IOException unreadable) {
       throw new ParameterException(
-          spec.commandLine(), file + " cannot be read: " + unreadable, unreadable);
+          spec.commandLine(),
+          file + " cannot be read: " + ClusterFile.explain(unreadable),
+          unreadable);
     }
   }
 

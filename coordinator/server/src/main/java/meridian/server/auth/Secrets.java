@@ -1,7 +1,5 @@
 package meridian.server.auth;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -11,7 +9,6 @@ import meridian.base.Sha256;
 /// Generates and hashes random secrets: tokens and generated passwords.
 public final class Secrets {
   private static final int BYTES = 24;
-  private static final int LINE_BYTES_MAX = 8 * 1024;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private Secrets() {}
@@ -21,14 +18,6 @@ public final class Secrets {
     byte[] secret = new byte[BYTES];
     RANDOM.nextBytes(secret);
     return HexFormat.of().formatHex(secret);
-  }
-
-  /// The secret in a file: its first line.
-  public static String firstLine(InputStream file) throws IOException {
-    return new String(file.readNBytes(LINE_BYTES_MAX), StandardCharsets.UTF_8)
-        .lines()
-        .findFirst()
-        .orElse("");
   }
 
   /// Returns the hash to store for a secret. The secret is too long to guess, so a fast hash

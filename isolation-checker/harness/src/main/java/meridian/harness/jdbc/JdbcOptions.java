@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import meridian.checker.Level;
 import meridian.checker.certificate.Certificate;
 import meridian.exit.ExitCode;
+import meridian.files.SecretFile;
 import meridian.terminal.DurationConverter;
 import meridian.terminal.FormatOption;
 import meridian.terminal.StatusLine;
@@ -273,10 +274,8 @@ public final class JdbcOptions {
     if (passwordFile.isEmpty()) {
       return Optional.ofNullable(System.getenv(PASSWORD_VARIABLE));
     }
-    try (var reader = Files.newBufferedReader(passwordFile.get())) {
-      // Strip the byte order mark that Windows editors add.
-      return Optional.of(
-          Optional.ofNullable(reader.readLine()).orElse("").replaceFirst("^\ufeff", ""));
+    try {
+      return Optional.of(SecretFile.read(passwordFile.get()));
     } catch (IOException unreadable) {
       throw usageError("--password-file: cannot read " + passwordFile.get() + " as UTF-8 text");
     }

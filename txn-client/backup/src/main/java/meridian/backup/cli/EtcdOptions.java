@@ -2,7 +2,6 @@ package meridian.backup.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,6 +15,7 @@ import meridian.backup.etcd.source.EtcdClient;
 import meridian.backup.etcd.source.EtcdEndpoints;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
+import meridian.files.SecretFile;
 import meridian.tls.Own;
 import picocli.CommandLine.Option;
 
@@ -155,7 +155,7 @@ final class EtcdOptions {
     }
     Optional<String> password =
         passwordFile.isPresent()
-            ? Files.readString(passwordFile.get()).lines().findFirst()
+            ? Optional.of(SecretFile.read(passwordFile.get()))
             : environment("ETCDCTL_PASSWORD");
     String[] parts = name.get().split(":", 2);
     if (password.isPresent()) {

@@ -3,15 +3,12 @@ package meridian.shell.sql;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
 /// Reads the lines of a script with their terminators. They stay bytes, since a script can change
 /// its encoding.
 final class ScriptLineReader {
-  private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
-
   private final InputStream in;
   private final byte[] buffer = new byte[8_192];
   private int at;
@@ -51,22 +48,13 @@ final class ScriptLineReader {
     }
     return text.size() == 0 && end.isEmpty()
         ? Optional.empty()
-        : Optional.of(withoutByteOrderMark(new Line(++number, text.toByteArray(), end)));
+        : Optional.of(new Line(++number, text.toByteArray(), end));
   }
 
   private boolean takeLineFeed() throws IOException {
     boolean isNext = hasMore() && buffer[at] == '\n';
     at += isNext ? 1 : 0;
     return isNext;
-  }
-
-  private static Line withoutByteOrderMark(Line line) {
-    return line.number() == 1 && line.startsWith(BYTE_ORDER_MARK)
-        ? new Line(
-            1,
-            Arrays.copyOfRange(line.bytes(), BYTE_ORDER_MARK.length, line.bytes().length),
-            line.end())
-        : line;
   }
 
   private boolean hasMore() throws IOException {

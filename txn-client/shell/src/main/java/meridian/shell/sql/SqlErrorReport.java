@@ -57,9 +57,6 @@ record SqlErrorReport(String text, int exitCode) {
   private static SqlErrorReport of(SqlError error, String sql, Optional<String> context) {
     String state = error.state();
     String message = String.valueOf(error.getMessage());
-    if (state.equals("57014") && !message.contains("timeout")) {
-      return new SqlErrorReport("cancelled", ExitCode.ABORTED);
-    }
     int at = error.offset().orElse(-1);
     return new SqlErrorReport(
         shown(message)

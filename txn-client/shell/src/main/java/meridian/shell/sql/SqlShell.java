@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import meridian.backup.TextInput;
 import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
 import meridian.files.PrivateFiles;
@@ -121,7 +122,7 @@ final class SqlShell implements AutoCloseable {
 
   /// Carries out a script, line by line as it comes.
   int runScript(InputStream script, String name) throws IOException {
-    return new SqlScriptRunner(this, script, Optional.of(name), keepsGoing).run();
+    return new SqlScriptRunner(this, TextInput.script(script), Optional.of(name), keepsGoing).run();
   }
 
   /// Carries out the statements of a file.

@@ -141,6 +141,9 @@ class ForeignDumpTest {
     assertEquals(
         ExitCode.OK, sql.exitCode(script.getBytes(StandardCharsets.ISO_8859_1)), sql::errors);
     assertEquals("Umeå\nSão Tomé\n", rows("select name from city order by id"));
+    byte[] marked = "INSERT INTO city VALUES (4, 'Łódź');".getBytes(StandardCharsets.UTF_16);
+    assertEquals(ExitCode.OK, sql.exitCode(marked), sql::errors);
+    assertEquals("Łódź\n", rows("select name from city where id = 4"));
     byte[] undeclared =
         "INSERT INTO city VALUES (3, 'Umeå');".getBytes(StandardCharsets.ISO_8859_1);
     assertEquals(ExitCode.IO, sql.exitCode(undeclared));

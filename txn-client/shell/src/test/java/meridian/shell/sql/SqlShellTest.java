@@ -482,6 +482,6 @@ class SqlShellTest {
       Thread.onSpinWait();
     }
     assertEquals(ExitCode.ABORTED, code.get());
-    assertEquals("error: cancelled\n", err.toString());
+    assertEquals("error: canceling statement due to user request (57014)\n", err.toString());
   }
 }
