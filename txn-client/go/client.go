@@ -95,6 +95,29 @@ func (c *Client) Reading(level string) Reader {
 	return Reader{c.transport.call, func(string) fields { return fields{"reads": level} }}
 }
 
+// EstimateSize estimates the bytes in a range from the servers' indexes.
+func (c *Client) EstimateSize(ctx context.Context, keys Range) (int64, error) {
+	response, err := c.transport.call(ctx, "estimate", keys.fields())
+	if err != nil {
+		return 0, err
+	}
+	return response.Bytes, nil
+}
+
+// SplitPoints returns keys that divide a range into up to the given number of parts of similar size.
+func (c *Client) SplitPoints(ctx context.Context, keys Range, parts int) ([]string, error) {
+	request := merge(keys.fields(), fields{"parts": parts, "binary": true})
+	response, err := c.transport.call(ctx, "estimate", request)
+	if err != nil {
+		return nil, err
+	}
+	points := make([]string, len(response.SplitPoints))
+	for i, point := range response.SplitPoints {
+		points[i] = string(point.BinaryKey)
+	}
+	return points, nil
+}
+
 // PutOption makes a key expire.
 type PutOption struct{ name, value string }
 

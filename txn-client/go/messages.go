@@ -61,6 +61,9 @@ type message struct {
 	Hold, Next   string
 	Count, Value int64 `json:",string"`
 
+	Bytes       int64 `json:",string"`
+	SplitPoints []wireRow
+
 	Lease                         string
 	ValidMillis, RenewAfterMillis int64 `json:",string"`
 	Acquired                      bool

@@ -2,10 +2,18 @@ package meridian
 
 import (
 	"context"
+	"math"
 	"strconv"
 )
 
-const pageRowsMax = 1000
+// The first page is small, since it may be all that the caller wants.
+const (
+	firstPageRowsMax = 1000
+	pageRowsMax      = 10_000
+)
+
+// noRows is the limit that [AtMost] returns for 0.
+const noRows = math.MinInt
 
 // Row is a key and its value.
 type Row struct {
@@ -76,20 +84,40 @@ func (r Reader) Count(ctx context.Context, keys Range) (int64, error) {
 
 // ScanOptions has the optional settings of a scan.
 type ScanOptions struct {
-	Limit    int // the total number of rows; 0 for all
+	Limit    int // the total number of rows; 0 for all. Pass a computed limit through [AtMost].
 	Reverse  bool
 	KeysOnly bool
+}
+
+// AtMost returns the [ScanOptions] limit for a number of rows, where 0 means none instead of all.
+func AtMost(rows int) int {
+	if rows == 0 {
+		return noRows
+	}
+	return rows
 }
 
 // Scan iterates over a range, and fetches pages as needed. A client's scan shows one snapshot.
 // A transaction's scan shows the writes that precede this call.
 func (r Reader) Scan(ctx context.Context, keys Range, options ScanOptions) *Rows {
-	request := merge(r.options("scan"), keys.fields(), rowFormat,
+	return r.scan(ctx, keys.fields(), options)
+}
+
+// List iterates over a range like a directory. Each key is cut after the first delimiter that
+// follows the range's prefix, and appears once, without a value.
+func (r Reader) List(ctx context.Context, keys Range, delimiter string, options ScanOptions) *Rows {
+	return r.scan(ctx, merge(keys.fields(), fields{"binaryDelimiter": []byte(delimiter)}), options)
+}
+
+func (r Reader) scan(ctx context.Context, keys fields, options ScanOptions) *Rows {
+	request := merge(r.options("scan"), keys, rowFormat,
 		fields{"reverse": options.Reverse, "keysOnly": options.KeysOnly})
-	left := options.Limit
-	return &Rows{more: true, fetch: func() ([]wireRow, bool, error) {
-		isLast := options.Limit != 0 && left <= pageRowsMax
+	left, pageRows := options.Limit, firstPageRowsMax
+	return &Rows{more: options.Limit != noRows, fetch: func() ([]wireRow, bool, error) {
+		isLast := options.Limit != 0 && left <= pageRows
 		request["limitIsTotal"] = isLast
+		request["limit"] = pageRows
+		pageRows = pageRowsMax
 		if isLast {
 			request["limit"] = left
 		}

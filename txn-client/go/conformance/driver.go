@@ -19,7 +19,9 @@ import (
 )
 
 type command struct {
-	ID, On, Lease, Limit                           int
+	ID, On, Lease                                  int
+	Limit                                          *int
+	Delimiter                                      string
 	Op, Gateways, User, Password, CA, Value, After string
 	Key, Prefix, Start, End                        any
 	Keys                                           []any
@@ -123,16 +125,26 @@ func execute(c command) any {
 			return "absent"
 		})
 	case "scan":
-		options := meridian.ScanOptions{Limit: c.Limit, Reverse: c.Reverse, KeysOnly: c.KeysOnly}
-		objects.Store(c.ID, reader.Scan(ctx, keys, options))
+		options := meridian.ScanOptions{Reverse: c.Reverse, KeysOnly: c.KeysOnly}
+		if c.Limit != nil {
+			options.Limit = meridian.AtMost(*c.Limit)
+		}
+		if c.Delimiter != "" {
+			objects.Store(c.ID, reader.List(ctx, keys, c.Delimiter, options))
+		} else {
+			objects.Store(c.ID, reader.Scan(ctx, keys, options))
+		}
 	case "take":
 		rows, taken := on.(*meridian.Rows), []string{}
-		for len(taken) < c.Limit && rows.Next() {
+		for len(taken) < *c.Limit && rows.Next() {
 			taken = append(taken, formatChange(meridian.Change{Row: rows.Row()}))
 		}
 		return must(taken, rows.Err())
 	case "count":
 		return fmt.Sprint(must(reader.Count(ctx, keys)))
+	case "estimate":
+		size := fmt.Sprint(must(db.EstimateSize(ctx, keys)))
+		return append([]string{size}, must(db.SplitPoints(ctx, keys, 2))...)
 	case "put":
 		var options []meridian.PutOption
 		if lease, found := objects.Load(c.Lease); found {

@@ -85,12 +85,18 @@ def execute(c: dict[str, Any]) -> object:
             return [format_row(row) for row in on.get_rows(*map(parse_key, c["keys"]))]
         case "scan":
             objects[handle] = on.scan(
-                keys, limit=c.get("limit"), reverse="reverse" in c, keys_only="keysOnly" in c
+                keys,
+                limit=c.get("limit"),
+                reverse="reverse" in c,
+                keys_only="keysOnly" in c,
+                delimiter=c.get("delimiter"),
             )
         case "take":
             return [format_row(row) for _, row in zip(range(c["limit"]), on, strict=False)]
         case "count":
             return str(on.count(keys))
+        case "estimate":
+            return [str(on.estimate_size(keys)), *map(bytes.decode, on.split_points(keys, 2))]
         case "put":
             on.put(key, c["value"], ttl=ttl or None, lease=objects.get(c.get("lease", 0)))
         case "delete":

@@ -16,6 +16,7 @@ from ._data import (
     Row,
     Value,
     decode_number,
+    decode_row,
     encode_key,
     encode_number,
     encode_put,
@@ -142,17 +143,23 @@ class AsyncClient:
         limit: int | None = None,
         reverse: bool = False,
         keys_only: bool = False,
+        delimiter: str | bytes | None = None,
         reads: str = "strict",
         timeout: float | None = None,
         cancel: Cancellation | None = None,
     ) -> _reader.Scan:
-        """Iterates over one snapshot of a range, and fetches pages as needed."""
+        """Iterates over one snapshot of a range, and fetches pages as needed.
+
+        With a `delimiter`, it lists the range like a directory: each key is cut after the first
+        delimiter that follows the range's prefix, and appears once, without a value.
+        """
         return _reader.Scan(
             self._read(reads, within(timeout, cancel)),
             keys,
             limit,
             reverse,
             keys_only,
+            delimiter,
         )
 
     async def count(
@@ -165,6 +172,28 @@ class AsyncClient:
     ) -> int:
         """Counts the keys of a range."""
         return await _reader.count(self._read(reads, within(timeout, cancel)), keys)
+
+    async def estimate_size(
+        self, keys: Range, *, timeout: float | None = None, cancel: Cancellation | None = None
+    ) -> int:
+        """Estimates the bytes in a range from the servers' indexes."""
+        return (await self._estimate(keys, 1, within(timeout, cancel)))[0]
+
+    async def split_points(
+        self,
+        keys: Range,
+        parts: int,
+        *,
+        timeout: float | None = None,
+        cancel: Cancellation | None = None,
+    ) -> list[bytes]:
+        """Returns keys that divide a range into up to `parts` parts of similar size."""
+        return (await self._estimate(keys, parts, within(timeout, cancel)))[1]
+
+    async def _estimate(self, keys: Range, parts: int, limits: Limits) -> tuple[int, list[bytes]]:
+        request = encode_range(keys) | {"parts": parts, "binary": True}
+        response = (await self._transport.call("estimate", request, limits)).first
+        return int(response["bytes"]), [decode_row(row).key for row in response["splitPoints"]]
 
     async def put(
         self,

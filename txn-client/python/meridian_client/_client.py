@@ -104,16 +104,22 @@ class Client:
         limit: int | None = None,
         reverse: bool = False,
         keys_only: bool = False,
+        delimiter: str | bytes | None = None,
         reads: str = "strict",
         timeout: float | None = None,
         cancel: Cancellation | None = None,
     ) -> Iterator[Row]:
-        """Iterates over one snapshot of a range, and fetches pages as needed."""
+        """Iterates over one snapshot of a range, and fetches pages as needed.
+
+        With a `delimiter`, it lists the range like a directory: each key is cut after the first
+        delimiter that follows the range's prefix, and appears once, without a value.
+        """
         return self._calls.scan(
             keys,
             limit=limit,
             reverse=reverse,
             keys_only=keys_only,
+            delimiter=delimiter,
             reads=reads,
             timeout=timeout,
             cancel=cancel,
@@ -123,6 +129,8 @@ class Client:
     get_number = _blocking(AsyncClient.get_number)
     get_rows = _blocking(AsyncClient.get_rows)
     count = _blocking(AsyncClient.count)
+    estimate_size = _blocking(AsyncClient.estimate_size)
+    split_points = _blocking(AsyncClient.split_points)
     put = _blocking(AsyncClient.put)
     delete = _blocking(AsyncClient.delete)
     add = _blocking(AsyncClient.add)

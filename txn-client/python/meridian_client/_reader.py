@@ -3,10 +3,22 @@
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 
-from ._data import ROW_FORMAT, Json, Key, Range, Row, decode_row, encode_key, encode_range
+from ._data import (
+    ROW_FORMAT,
+    Json,
+    Key,
+    Range,
+    Row,
+    decode_row,
+    encode_delimiter,
+    encode_key,
+    encode_range,
+)
 from ._threads import complete
 
-PAGE_ROWS_MAX = 1000
+# The first page is small, since it may be all that the caller wants.
+FIRST_PAGE_ROWS_MAX = 1000
+PAGE_ROWS_MAX = 10_000
 
 Read = Callable[[str, Json], Awaitable[Json]]
 
@@ -35,11 +47,14 @@ class Scan:
         limit: int | None,
         reverse: bool,
         keys_only: bool,
+        delimiter: str | bytes | None,
     ) -> None:
         self._read = read
         self._request = (
             encode_range(keys) | ROW_FORMAT | {"reverse": reverse, "keysOnly": keys_only}
         )
+        if delimiter is not None:
+            self._request |= encode_delimiter(delimiter)
         self._left = limit
         self._rows: deque[Json] = deque()
 
@@ -58,7 +73,8 @@ class Scan:
             yield from map(decode_row, complete(self._fetch()))
 
     async def _fetch(self) -> list[Json]:
-        limit = min(self._left or PAGE_ROWS_MAX, PAGE_ROWS_MAX)
+        most = PAGE_ROWS_MAX if "after" in self._request else FIRST_PAGE_ROWS_MAX
+        limit = min(self._left or most, most)
         size = {"limit": limit, "limitIsTotal": limit == self._left}
         page = await self._read("scan", self._request | size)
         rows: list[Json] = page["rows"]

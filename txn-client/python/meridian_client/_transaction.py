@@ -159,9 +159,10 @@ class Transaction(_Attempt):
         limit: int | None = None,
         reverse: bool = False,
         keys_only: bool = False,
+        delimiter: str | bytes | None = None,
     ) -> Iterator[Row]:
         """Iterates over a range. It shows the writes that precede this call."""
-        return _reader.Scan(self._read({}), keys, limit, reverse, keys_only)._blocking()
+        return _reader.Scan(self._read({}), keys, limit, reverse, keys_only, delimiter)._blocking()
 
     def count(self, keys: Range) -> int:
         """Counts the keys of a range."""
@@ -191,9 +192,10 @@ class AsyncTransaction(_Attempt):
         limit: int | None = None,
         reverse: bool = False,
         keys_only: bool = False,
+        delimiter: str | bytes | None = None,
     ) -> AsyncIterator[Row]:
         """Iterates over a range. It shows the writes that precede this call."""
-        return _reader.Scan(self._read({}), keys, limit, reverse, keys_only)
+        return _reader.Scan(self._read({}), keys, limit, reverse, keys_only, delimiter)
 
     async def count(self, keys: Range) -> int:
         """Counts the keys of a range."""

@@ -8,7 +8,7 @@ type KeyText = string | string[];
 type Command = Record<"id" | "on" | "lease" | "limit" | "timeout" | "ttl" | "wait", number> &
   Record<"op" | "gateways" | "user" | "password" | "ca" | "value" | "after" | "number", string> &
   Record<"forUpdate" | "reverse" | "keysOnly" | "snapshot", boolean> &
-  Record<"key" | "prefix" | "start" | "end", KeyText> & { keys: KeyText[] };
+  Record<"key" | "prefix" | "start" | "end", KeyText> & { keys: KeyText[]; delimiter?: string };
 
 const objects = new Map<number, unknown>();
 const endings = new Map<number, (throws: boolean) => void>();
@@ -54,6 +54,7 @@ async function execute(c: Command): Promise<unknown> {
   const [db, tx, lock] = [on as meridian.Client, on as meridian.Transaction, on as meridian.Lock];
   const key = parseKey(c.key);
   const keys = { prefix: parseKey(c.prefix), start: parseKey(c.start), end: parseKey(c.end) };
+  const { limit, reverse, keysOnly, delimiter } = c;
   const ttlMs = c.ttl && c.ttl * 1000;
   const keep = (object: unknown) => void objects.set(c.id, object);
   switch (c.op) {
@@ -69,7 +70,7 @@ async function execute(c: Command): Promise<unknown> {
     case "getRows":
       return (await db.getRows(...c.keys.map(parseKey))).map(formatRow);
     case "scan":
-      return keep(db.scan(keys, { limit: c.limit, reverse: c.reverse, keysOnly: c.keysOnly }));
+      return keep(db.scan(keys, { limit, reverse, keysOnly, delimiter }));
     case "take": {
       const rows = [];
       while (rows.length < c.limit) {
@@ -81,6 +82,8 @@ async function execute(c: Command): Promise<unknown> {
     }
     case "count":
       return String(await db.count(keys));
+    case "estimate":
+      return [await db.estimateSize(keys), ...(await db.splitPoints(keys, 2))].map(String);
     case "put":
       return db.put(key, c.value, { ttlMs, lease: objects.get(c.lease) as meridian.Lease });
     case "delete":

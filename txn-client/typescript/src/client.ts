@@ -1,5 +1,6 @@
 import type { SecureContextOptions } from "node:tls";
 import {
+  decodeBytes,
   encodeKey,
   encodeNumber,
   encodePut,
@@ -15,7 +16,7 @@ import { checkOptions, invalid } from "./errors.js";
 import { Gateway } from "./gateway.js";
 import { Lease, type Lock, type LockOptions, TTL_MS } from "./lease.js";
 import { type CallOptions, type Limits, limitsOf } from "./limits.js";
-import type { LeaderResponse, Message, ReadResponses } from "./messages.js";
+import type { EstimateResponse, LeaderResponse, Message, ReadResponses } from "./messages.js";
 import { type Read, Reader } from "./reader.js";
 import { Transaction } from "./transaction.js";
 import { TIMEOUT_MS_MAX, Transport } from "./transport.js";
@@ -106,6 +107,23 @@ export class Client extends Reader {
     const limits = limitsOf(options);
     const sum = await this.#transport.write<Message & { value: string }>("add", request, limits);
     return BigInt(sum.value);
+  }
+
+  /** Estimates the bytes in a range from the servers' indexes. */
+  async estimateSize(keys: Range, options?: CallOptions): Promise<number> {
+    return Number((await this.#estimate(keys, 1, options)).bytes);
+  }
+
+  /** Returns keys that divide a range into up to `parts` parts of similar size. */
+  async splitPoints(keys: Range, parts: number, options?: CallOptions): Promise<Buffer[]> {
+    const { splitPoints } = await this.#estimate(keys, parts, options);
+    return splitPoints.map((point) => decodeBytes(point.binaryKey));
+  }
+
+  async #estimate(keys: Range, parts: number, options?: CallOptions): Promise<EstimateResponse> {
+    const request = { ...encodeRange(keys), parts, binary: true };
+    const limits = limitsOf(options);
+    return (await this.#transport.call<EstimateResponse>("estimate", request, limits)).message;
   }
 
   /** Deletes a range atomically. One that has all keys needs `all`. */

@@ -88,7 +88,7 @@ function checkText(text: string): string {
   return text;
 }
 
-function encodeBytes(data: string | Uint8Array): string {
+export function encodeBytes(data: string | Uint8Array): string {
   if (typeof data === "string") return Buffer.from(checkText(data)).toString("base64");
   if (data instanceof Uint8Array) return Buffer.from(data).toString("base64");
   throw invalid("a value is a string, a Uint8Array or an integer: serialize other values");

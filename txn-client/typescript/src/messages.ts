@@ -45,6 +45,11 @@ export interface ReadResponses {
   count: ReadResponse & { count: string };
 }
 
+export interface EstimateResponse extends Message {
+  bytes: string;
+  splitPoints: WireRow[];
+}
+
 export interface RenewalResponse extends Message {
   lease: string;
   validMillis: string;

@@ -1,6 +1,7 @@
 import {
   decodeNumber,
   decodeRow,
+  encodeBytes,
   encodeKey,
   encodeRange,
   isKey,
@@ -12,7 +13,9 @@ import {
 import { type CallOptions, type Limits, limitsOf } from "./limits.js";
 import type { Fields, ReadResponses } from "./messages.js";
 
-const PAGE_ROWS_MAX = 1000;
+// The first page is small, since it may be all that the caller wants.
+const FIRST_PAGE_ROWS_MAX = 1000;
+const PAGE_ROWS_MAX = 10_000;
 
 export type Read = <C extends keyof ReadResponses>(
   call: C,
@@ -24,6 +27,11 @@ export interface ScanOptions extends CallOptions {
   limit?: number;
   reverse?: boolean;
   keysOnly?: boolean;
+  /**
+   * Lists the range like a directory. Each key is cut after the first delimiter that follows the
+   * range's prefix, and appears once, without a value.
+   */
+  delimiter?: string | Uint8Array;
 }
 
 /** The reads of a client or a transaction. */
@@ -75,9 +83,16 @@ export class Reader {
    * A transaction's scan shows the writes that precede this call.
    */
   scan(keys: Range, options: ScanOptions = {}): AsyncGenerator<Row, void> {
-    const limits = limitsOf(options, "limit", "reverse", "keysOnly");
-    const { reverse, keysOnly } = options;
-    const request = { ...encodeRange(keys), ...ROW_FORMAT, reverse, keysOnly, reads: this.#level };
+    const limits = limitsOf(options, "limit", "reverse", "keysOnly", "delimiter");
+    const { reverse, keysOnly, delimiter } = options;
+    const request = {
+      ...encodeRange(keys),
+      ...ROW_FORMAT,
+      reverse,
+      keysOnly,
+      binaryDelimiter: delimiter === undefined ? undefined : encodeBytes(delimiter),
+      reads: this.#level,
+    };
     return scanPages(this.#begin(limits), request, options.limit ?? Infinity);
   }
 
@@ -97,7 +112,8 @@ export class Reader {
 
 async function* scanPages(read: Read, request: Fields, limit: number): AsyncGenerator<Row, void> {
   for (let left = limit; left !== 0;) {
-    const size = { limit: Math.min(left, PAGE_ROWS_MAX), limitIsTotal: left <= PAGE_ROWS_MAX };
+    const most = request.after ? PAGE_ROWS_MAX : FIRST_PAGE_ROWS_MAX;
+    const size = { limit: Math.min(left, most), limitIsTotal: left <= most };
     const page = await read("scan", { ...request, ...size });
     yield* page.rows.map(decodeRow);
     if (!page.next) return;

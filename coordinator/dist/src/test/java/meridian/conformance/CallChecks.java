@@ -81,6 +81,13 @@ record CallChecks(Handle db, Database java, String base) {
     assertEquals(
         List.of(base + "1005="),
         db.scan("start", base + 1005, "end", base + 1006, "keysOnly", true));
+    assertEquals(List.of(), db.scan("prefix", base, "limit", 0));
+    assertEquals(
+        List.of(base + "1=", base + "2000=", base + "2001="),
+        db.scan("prefix", base, "delimiter", "1", "limit", 3));
+    List<String> estimate = texts(db.call("estimate", "prefix", base));
+    assertEquals(1100 * (base.length() + 21.0), Long.parseLong(estimate.getFirst()), 30_000);
+    assertEquals(2, estimate.size());
     Handle scan = db.open("scan", "prefix", base);
     scan.call("take", "limit", 1);
     db.transact(

@@ -148,7 +148,7 @@ final class PagedRangeReader implements Supplier<Optional<Stretch>> {
             && (range.limit() == 0 || range.limit() > Limits.PAGE_ROWS_MAX);
     Stretch stretch = tx.stretch(isSmall ? range.with(range.keys(), Limits.PAGE_ROWS_MAX) : range);
     if (pages == Pages.WITH_LIFETIMES && !stretch.rows().isEmpty()) {
-      driver.runInSession(_ -> tx.attempt().refuseLifetimesOfLearner());
+      tx.requireLifetimes();
     }
     return new Page(stretch, tx.snapshot());
   }

@@ -67,7 +67,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// @throws PermanentException if a learner has answered, which knows no lifetimes
   public Optional<Lifetime> lifetime(Key key) {
     Optional<Entry> found = getEntry(key);
-    driver.runInSession(session -> attempt.refuseLifetimesOfLearner());
+    requireLifetimes();
     return found.map(_ -> lifetimeOfRead(key));
   }
 
@@ -126,9 +126,14 @@ public abstract sealed class ReadTransaction permits Transaction {
     }
   }
 
-  /// Reads the start of a range with one request. With a recorder it reads whole rows, because a
-  /// checker must know them.
-  Stretch stretch(Reading.Range range) {
+  /// Internal: refuses the lifetimes of the rows that a learner has sent, which knows none.
+  public void requireLifetimes() {
+    driver.runInSession(session -> attempt.refuseLifetimesOfLearner());
+  }
+
+  /// Internal: reads the start of a range with one request, and keeps none of its rows. With a
+  /// recorder it reads whole rows, because a checker must know them.
+  public Stretch stretch(Reading.Range range) {
     if (!isRecorded() || range.projection() == Projection.Plain.SIZES) {
       return driver.await(then -> attempt.stretch(range, then));
     }

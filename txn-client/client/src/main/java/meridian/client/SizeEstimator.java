@@ -22,6 +22,9 @@ record SizeEstimator(Database database) {
     if (parts < 1) {
       throw new IllegalArgumentException("cannot divide a range into " + parts + " parts");
     }
+    if (parts == 1) {
+      return List.of();
+    }
     RangeSizes sizes = sizes(range);
     sizes = refined(sizes, range, sizes.bytes() / parts / PRECISION);
     double partBytes = (double) sizes.bytes() / parts;

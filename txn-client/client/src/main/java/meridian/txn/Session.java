@@ -57,6 +57,7 @@ public final class Session {
   private final Timers timers = new Timers();
   private final ClockEstimate clock = new ClockEstimate();
   private final RequestRegistry requests;
+  private boolean hasSeenUpgrade;
   private final SnapshotRetention keeping;
   private final RecentOwnWrites recent = new RecentOwnWrites();
   private final StoredProcedures procedures;
@@ -356,8 +357,13 @@ public final class Session {
                 done));
   }
 
-  /// Asks a coordinator whether the cluster has reached the version of this release.
+  /// Asks a coordinator whether the cluster has reached the version of this release. That is
+  /// permanent, so a positive answer is remembered.
   public void askIsUpgraded(long timeoutMicros, Consumer<CallbackResult<Boolean>> done) {
+    if (hasSeenUpgrade) {
+      done.accept(new CallbackResult.Ok<>(true));
+      return;
+    }
     new DirectoryRequester(this, requests)
         .ask(
             ClientMessage.Hello::new,
@@ -369,7 +375,7 @@ public final class Session {
                         ? Optional.of(
                             welcome.clusterVersion() >= ClientMessage.Welcome.NEWEST_VERSION)
                         : Optional.empty(),
-                _ -> {},
+                isUpgraded -> hasSeenUpgrade |= isUpgraded,
                 done));
   }
 

@@ -41,6 +41,11 @@ final class Help {
               "adds to a counter, and shows the result",
               List.of("add visits 1", "add alice -30")),
           new Topic(
+              List.of("increment"),
+              "increment KEY NUMBER",
+              "adds to a counter without reading it, so that transactions do not conflict",
+              List.of("increment visits 1")),
+          new Topic(
               List.of("cas"),
               "cas KEY OLD NEW",
               "sets a value if it is OLD; nil is no value",
@@ -54,6 +59,26 @@ final class Help {
                   "scan a n limit 10",
                   "scan prefix user/ reverse limit 1",
                   "scan prefix (\"order\")")),
+          new Topic(
+              List.of("keys"),
+              "keys [LOW [HIGH]] [OPTIONS OF scan]",
+              "shows keys without their values",
+              List.of("keys prefix user/ limit 10")),
+          new Topic(
+              List.of("count"),
+              "count [LOW [HIGH]] [OPTIONS OF scan]",
+              "counts keys on the servers",
+              List.of("count", "count prefix user/")),
+          new Topic(
+              List.of("list"),
+              "list PREFIX [delimiter D] [OPTIONS OF scan]",
+              "lists the keys with a prefix like a directory, each up to the next delimiter (/ by default)",
+              List.of("list user/", "list \"\" delimiter : limit 10")),
+          new Topic(
+              List.of("estimate"),
+              "estimate [LOW [HIGH] | prefix P] [parts N]",
+              "estimates the bytes in a range, or shows keys that divide it into N similar parts",
+              List.of("estimate prefix user/", "estimate parts 4")),
           new Topic(
               List.of("watch"),
               "watch PREFIX [snapshot | after TOKEN | after TIMESTAMP] [old] [limit N]",

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.OpenTransaction;
@@ -24,6 +25,7 @@ import meridian.model.Outcome;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.shell.Statement.Change;
+import meridian.shell.Statement.Shown;
 import meridian.txn.Entry;
 import meridian.txn.Moment;
 
@@ -88,7 +90,8 @@ final class Interpreter implements AutoCloseable {
     }
     return switch (statement) {
       case Statement.Get get -> read("get", get.how(), tx -> get(tx, get));
-      case Statement.Scan scan -> read("scan", scan.how(), tx -> scan(tx, scan));
+      case Statement.Scan scan -> read(name(scan), scan.how(), tx -> scan(tx, scan));
+      case Statement.Estimate estimate -> Reply.of("estimate", estimate(estimate));
       case Statement.Ttl(Key key) ->
           read("ttl", Optional.empty(), tx -> leases.describe(tx.lifetime(key)));
       case Statement.OfLeases any -> Reply.of(name(any), leases.carryOut(any));
@@ -263,6 +266,7 @@ final class Interpreter implements AutoCloseable {
           return inOwnTransaction(statement.name(), statement);
         }
         case Change.Add(Key key, long delta) -> batch.add(key, delta);
+        case Change.Increment(Key key, long delta) -> batch.add(key, delta);
       }
     }
     return Reply.of(statement.name(), Table.line("ok"), database.execute(batch));
@@ -285,6 +289,7 @@ final class Interpreter implements AutoCloseable {
     return switch (statement) {
       case Statement.Get get -> get(tx, get);
       case Statement.Scan scan -> scan(tx, scan);
+      case Statement.Estimate estimate -> estimate(estimate);
       case Statement.Batch batch -> changes(tx, batch);
       case Statement.Ttl(Key key) -> leases.describe(tx.lifetime(key));
       case Statement.OfLeases any -> leases.carryOut(any, tx);
@@ -305,8 +310,30 @@ final class Interpreter implements AutoCloseable {
   private Table scan(ReadTransaction tx, Statement.Scan scan) {
     RangeScan all = tx.scan(scan.range());
     RangeScan rows = scan.limit().map(all::limit).orElse(all);
-    List<Entry> found = (scan.isReverse() ? rows.reverse() : rows).list();
-    return new Table(ENTRY, found.stream().map(this::row).toList(), Optional.empty());
+    RangeScan ordered = scan.isReverse() ? rows.reverse() : rows;
+    return switch (scan.shown()) {
+      case Shown.Rows _ ->
+          new Table(ENTRY, ordered.list().stream().map(this::row).toList(), Optional.empty());
+      case Shown.Keys _ -> column("key", ordered.keysOnly().stream().map(Entry::key));
+      case Shown.Prefixes(Key parent, Key delimiter) ->
+          column("key", ordered.prefixes(parent, delimiter));
+      case Shown.Count _ -> number("count", ordered.count());
+    };
+  }
+
+  private Table estimate(Statement.Estimate estimate) {
+    return estimate.parts() == 1
+        ? number("bytes", database.estimateSize(estimate.range()))
+        : column("split point", database.splitPoints(estimate.range(), estimate.parts()).stream());
+  }
+
+  private Table column(String name, Stream<Key> keys) {
+    return Table.of(List.of(name), keys.map(key -> List.of(text.of(key))).toList());
+  }
+
+  private static Table number(String name, long number) {
+    Optional<String> digits = Optional.of(Long.toString(number));
+    return new Table(List.of(name), List.of(List.of(digits)), digits);
   }
 
   private Table changes(Transaction tx, Statement.Batch batch) {
@@ -318,6 +345,7 @@ final class Interpreter implements AutoCloseable {
         case Change.PutLeased put -> tx.put(put.key(), put.value(), leases.id(put.lease()));
         case Change.Delete(Key key) -> tx.delete(key);
         case Change.DeletePrefix(Key prefix) -> tx.deleteRange(KeyRange.prefix(prefix));
+        case Change.Increment(Key key, long delta) -> tx.increment(key, delta);
         case Change.Add(Key key, long delta) ->
             sums.add(List.of(text.of(key), Long.toString(tx.add(key, delta))));
       }
@@ -360,7 +388,14 @@ final class Interpreter implements AutoCloseable {
   private static String name(Statement.Data statement) {
     return switch (statement) {
       case Statement.Get get -> "get";
-      case Statement.Scan scan -> "scan";
+      case Statement.Scan scan ->
+          switch (scan.shown()) {
+            case Shown.Rows _ -> "scan";
+            case Shown.Keys _ -> "keys";
+            case Shown.Count _ -> "count";
+            case Shown.Prefixes _ -> "list";
+          };
+      case Statement.Estimate _ -> "estimate";
       case Statement.Ttl ttl -> "ttl";
       case Statement.OfLeases any -> LeaseCommands.name(any);
       case Statement.Cas cas -> "cas";

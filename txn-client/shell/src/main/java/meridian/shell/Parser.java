@@ -24,6 +24,7 @@ import meridian.program.Program;
 import meridian.shell.Statement.Change;
 import meridian.shell.Statement.OfLeases;
 import meridian.shell.Statement.OfPrograms;
+import meridian.shell.Statement.Shown;
 
 /// Parses the words of a command into a [Statement]. Syntax errors show the command's usage.
 final class Parser {
@@ -47,9 +48,14 @@ final class Parser {
   private Statement statement(List<String> clusterCommands) {
     Statement statement =
         switch (name) {
-          case "put", "delete", "del", "add" -> new Statement.Batch(name, List.of(change(name)));
+          case "put", "delete", "del", "add", "increment" ->
+              new Statement.Batch(name, List.of(change(name)));
           case "get" -> new Statement.Get(key(), how());
-          case "scan" -> scan();
+          case "scan" -> scan(new Shown.Rows());
+          case "keys" -> scan(new Shown.Keys());
+          case "count" -> scan(new Shown.Count());
+          case "list" -> list();
+          case "estimate" -> estimate();
           case "watch" -> watch();
           case "ttl" -> new Statement.Ttl(key());
           case "lease" -> lease();
@@ -96,7 +102,30 @@ final class Parser {
     return new Statement.Cluster(name, arguments);
   }
 
-  private Statement scan() {
+  private Statement list() {
+    Key parent = key();
+    Key delimiter = takeKeyword("delimiter") ? key() : Key.utf8("/");
+    return scan(new Shown.Prefixes(parent, delimiter));
+  }
+
+  private Statement estimate() {
+    List<Key> bounds = new ArrayList<>();
+    Optional<KeyRange> prefix =
+        takeKeyword("prefix") ? Optional.of(KeyRange.prefix(key())) : Optional.empty();
+    while (!words.isEmpty()
+        && !words.getFirst().is("parts")
+        && prefix.isEmpty()
+        && bounds.size() < 2) {
+      bounds.add(key());
+    }
+    int parts = takeKeyword("parts") ? limit() : 1;
+    if (parts < 1) {
+      throw ShellError.usage("a range has at least 1 part; " + usage());
+    }
+    return new Statement.Estimate(prefix.orElse(range(bounds)), parts);
+  }
+
+  private Statement scan(Shown shown) {
     List<Key> bounds = new ArrayList<>();
     Optional<KeyRange> range = Optional.empty();
     Optional<Integer> limit = Optional.empty();
@@ -121,7 +150,7 @@ final class Parser {
     if (range.isPresent() && !bounds.isEmpty()) {
       throw ShellError.usage("give either a prefix or bounds; " + usage());
     }
-    return new Statement.Scan(range.orElse(range(bounds)), limit, isReverse, how);
+    return new Statement.Scan(range.orElse(range(bounds)), limit, isReverse, how, shown);
   }
 
   private Statement watch() {
@@ -223,6 +252,7 @@ final class Parser {
       case "put" -> put(key(), next().value());
       case "delete", "del" -> deletion();
       case "add" -> new Change.Add(key(), next().number("the increment"));
+      case "increment" -> new Change.Increment(key(), next().number("the increment"));
       default -> throw ShellError.usage("'" + verb + "' is not allowed in a batch; " + usage());
     };
   }

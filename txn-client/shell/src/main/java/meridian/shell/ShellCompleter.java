@@ -31,7 +31,9 @@ final class ShellCompleter implements Completer {
     String command = before.getFirst().toLowerCase(Locale.ROOT);
     return switch (command) {
       case "watch" -> Stream.of("snapshot", "after", "old", "limit");
-      case "scan" -> Stream.of("limit", "reverse", "prefix", "nearest");
+      case "estimate" -> Stream.of("prefix", "parts");
+      case "list" -> Stream.of("delimiter", "limit", "reverse");
+      case "scan", "keys", "count" -> Stream.of("limit", "reverse", "prefix", "nearest");
       case "get" -> Stream.of("nearest");
       case "create", "drop" -> Stream.of("procedure");
       case "delete", "del" -> Stream.of("prefix");

@@ -24,8 +24,30 @@ sealed interface Statement {
   record Get(Key key, Optional<ReadOptions> how) implements Data {}
 
   /// @param how the read options, or empty for the shell's default
-  record Scan(KeyRange range, Optional<Integer> limit, boolean isReverse, Optional<ReadOptions> how)
-      implements Data {}
+  record Scan(
+      KeyRange range,
+      Optional<Integer> limit,
+      boolean isReverse,
+      Optional<ReadOptions> how,
+      Shown shown)
+      implements Data {
+    Scan(KeyRange range, Optional<Integer> limit, boolean isReverse, Optional<ReadOptions> how) {
+      this(range, limit, isReverse, how, new Shown.Rows());
+    }
+  }
+
+  /// What a scan prints.
+  sealed interface Shown {
+    record Rows() implements Shown {}
+
+    record Keys() implements Shown {}
+
+    record Count() implements Shown {}
+
+    record Prefixes(Key parent, Key delimiter) implements Shown {}
+  }
+
+  record Estimate(KeyRange range, int parts) implements Data {}
 
   /// Atomic writes. A single `put`, `delete` or `add` is a batch of one.
   record Batch(String name, List<Change> changes) implements Data {}
@@ -124,5 +146,8 @@ sealed interface Statement {
     record DeletePrefix(Key prefix) implements Change {}
 
     record Add(Key key, long delta) implements Change {}
+
+    /// An addition that does not read its key.
+    record Increment(Key key, long delta) implements Change {}
   }
 }

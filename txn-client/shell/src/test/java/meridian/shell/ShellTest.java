@@ -62,6 +62,22 @@ class ShellTest {
   }
 
   @Test
+  void countsListsAndEstimates() {
+    assertPrints("ok", "batch put a/1 x, put a/b/1 x, put a/b/2 x, put z x");
+    assertPrints("3", "count prefix a/");
+    assertPrints("2", "count limit 2");
+    assertPrints("18", "estimate z");
+    assertPrints("5", "begin; increment n 2; increment n 3; count");
+    assertPrints("5", "commit; get n");
+    shell.run("\\format csv", "", false);
+    out.getBuffer().setLength(0);
+    shell.run("list a/ reverse; keys a/b limit 1; estimate prefix a/b/ parts 2", "", false);
+    assertEquals(
+        List.of("key", "a/b/", "a/1", "key", "a/b/1", "split point", "a/b/2"),
+        out.toString().lines().toList());
+  }
+
+  @Test
   void writesAndReads() {
     assertPrints("ok", "put a 1");
     assertPrints("1", "get a");

@@ -4,11 +4,14 @@ import dev.meridian.v1.CommitRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.client.Batch;
+import meridian.client.PermanentException;
 import meridian.client.Transaction;
 import meridian.client.Wanted;
 import meridian.model.Key;
@@ -19,7 +22,7 @@ import meridian.txn.Entry;
 /// Writes with their preconditions: the calls Put, Delete, DeleteRange and Commit.
 record ConditionalCommit(
     List<LockFence> locks,
-    List<ReadToken> unchanged,
+    List<SeenToken> unchanged,
     List<Requirement> required,
     List<Mutation> mutations) {
   record Requirement(Key key, Predicate<Optional<Entry>> test, String violation) {}
@@ -31,7 +34,7 @@ record ConditionalCommit(
   static ConditionalCommit of(CommitRequest request) {
     return new ConditionalCommit(
         LockFence.of(request.getLocksList()),
-        request.getUnchangedList().stream().distinct().map(ReadToken::parse).toList(),
+        request.getUnchangedList().stream().distinct().map(SeenToken::parse).toList(),
         request.getConditionsList().stream().map(ConditionalCommit::requirement).toList(),
         writesOf(request));
   }
@@ -119,15 +122,21 @@ record ConditionalCommit(
   /// Checks the preconditions and applies the writes. A stale replica cannot cause a false
   /// condition failure, because the client validates the reads of a transaction body that throws
   /// (rule S3).
-  void applyTo(Transaction tx) {
+  ///
+  /// @param readsCounters whether additions read their keys. That can cause conflicts, but it finds
+  ///   a value that is not a number before the commit does
+  void applyTo(Transaction tx, boolean readsCounters) {
     Stream<Key> keys =
         Stream.concat(
             required.stream().map(Requirement::key),
-            Stream.concat(locks.stream().map(LockFence::key), counters()));
+            Stream.concat(
+                locks.stream().map(LockFence::key), counters().filter(_ -> readsCounters)));
     tx.readAhead(
-        Stream.concat(unchanged.stream().map(ReadToken::reread), keys.map(Wanted::key)).toList());
+        Stream.concat(
+                unchanged.stream().flatMap(seen -> seen.prefetch().stream()), keys.map(Wanted::key))
+            .toList());
     locks.forEach(lock -> lock.check(tx));
-    for (ReadToken seen : unchanged) {
+    for (SeenToken seen : unchanged) {
       if (!seen.holds(tx)) {
         throw CallFailure.conflict(seen.range() + " has changed since it was read: read again");
       }
@@ -139,6 +148,22 @@ record ConditionalCommit(
             "the key " + requirement.key + " " + requirement.violation);
       }
     }
-    mutations.forEach(mutation -> mutation.applyTo(tx));
+    Map<Key, Long> additions =
+        counters().collect(Collectors.groupingBy(key -> key, Collectors.counting()));
+    for (Mutation mutation : mutations) {
+      if (mutation instanceof Mutation.Add(Key key, long delta)
+          && !readsCounters
+          && additions.getOrDefault(key, 0L) == 1
+          && !tx.known(Wanted.key(key)).isWhole()) {
+        tx.increment(key, delta);
+      } else {
+        mutation.applyTo(tx);
+      }
+    }
+  }
+
+  /// Whether a shard has refused the commit because of one of its counters.
+  boolean isRefusedAddition(PermanentException refused) {
+    return refused.key().filter(key -> counters().anyMatch(key::equals)).isPresent();
   }
 }

@@ -9,6 +9,7 @@ import dev.meridian.v1.CountRequest;
 import dev.meridian.v1.CreateFeedRequest;
 import dev.meridian.v1.DropFeedRequest;
 import dev.meridian.v1.EmptyResponse;
+import dev.meridian.v1.EstimateRequest;
 import dev.meridian.v1.GetFeedRequest;
 import dev.meridian.v1.GetLeaseRequest;
 import dev.meridian.v1.GetRequest;
@@ -40,7 +41,8 @@ record KeyValueService(Database connection, CallerCredentials claim, CallMemoryB
     return switch (Rpc.of(request)) {
       case GET -> new ReadCallHandler(db, allowance).get((GetRequest) request);
       case SCAN -> new ScanCallHandler(db, allowance).scan((ScanRequest) request);
-      case COUNT -> new ScanCallHandler(db, allowance).count((CountRequest) request);
+      case COUNT -> new CountCallHandler(db).count((CountRequest) request);
+      case ESTIMATE -> new CountCallHandler(db).estimate((EstimateRequest) request);
       case PUT -> writes.write(request, Mutation.put(request));
       case DELETE -> writes.write(request, Mutation.delete(request));
       case DELETE_RANGE -> writes.write(request, Mutation.deleteRange(request));

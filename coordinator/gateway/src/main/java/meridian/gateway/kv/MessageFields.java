@@ -80,7 +80,7 @@ final class MessageFields {
         .orElseThrow(() -> CallFailure.invalid("a value is missing: give value or binaryValue"));
   }
 
-  private static Optional<byte[]> bytes(Message message, String name) {
+  static Optional<byte[]> bytes(Message message, String name) {
     return either(
         name,
         text(message, name).map(text -> text.getBytes(StandardCharsets.UTF_8)),

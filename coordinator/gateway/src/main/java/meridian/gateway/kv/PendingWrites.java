@@ -60,8 +60,31 @@ final class PendingWrites {
   /// rows, a scan with a small limit would need a request for each of them.
   int rowsToRead(KeyRange range, int limit) {
     return Loops.any(deleted, part -> !part.intersect(range).isEmpty())
-        ? Limits.PAGE_ROWS_MAX
-        : Math.min(limit + writtenIn(range).size(), Limits.PAGE_ROWS_MAX);
+        ? Math.max(limit, Limits.PAGE_ROWS_MAX)
+        : Math.min(limit + writtenIn(range).size(), Math.max(limit, Limits.PAGE_ROWS_MAX));
+  }
+
+  /// Whether any of the writes concerns a range.
+  boolean touches(KeyRange range) {
+    return !writtenIn(range).isEmpty() || Loops.any(deleted, range::overlaps);
+  }
+
+  /// Like [#applyTo], for rows without values.
+  List<ReadRow> applyToKeys(KeyRange range, List<ReadRow> stored) {
+    Map<Key, ReadRow> rows = new TreeMap<>();
+    stored.stream()
+        .filter(row -> !Loops.any(deleted, part -> part.contains(row.key())))
+        .forEach(row -> rows.put(row.key(), row));
+    writtenIn(range)
+        .forEach(
+            (key, writes) -> {
+              if (writes.getLast() instanceof Mutation.Delete) {
+                rows.remove(key);
+              } else {
+                rows.put(key, ReadRow.ofKey(key));
+              }
+            });
+    return List.copyOf(rows.values());
   }
 
   /// Returns the rows of a range after the writes, in key order.

@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 
-/// The text form of [ReadToken] and [PageToken]: a kind, a range, a payload and a checksum, in
+/// The text form of [SeenToken] and [PageToken]: a kind, a range, a payload and a checksum, in
 /// base64. Tokens need no signature, since the servers check the rights to every range that is
 /// read.
 record RangeToken(KeyRange range, byte[] payload) {

@@ -7,7 +7,9 @@ import meridian.model.Key;
 import meridian.model.LeaseId;
 import meridian.model.Lifetime;
 import meridian.model.Timestamp;
+import meridian.model.Value;
 import meridian.txn.Entry;
+import meridian.txn.Reading;
 
 /// A row that a read has found, or that a pending write would leave.
 ///
@@ -26,6 +28,15 @@ record ReadRow(Entry entry, Lifetime lifetime) {
     return wantsLifetime
         ? new ReadRow(entry, tx.lifetime(entry.key()).orElseThrow())
         : new ReadRow(entry);
+  }
+
+  static ReadRow of(Reading.Row row) {
+    return new ReadRow(
+        new Entry(row.key(), row.value(), Optional.of(row.version())), row.lifetime());
+  }
+
+  static ReadRow ofKey(Key key) {
+    return new ReadRow(new Entry(key, Value.EMPTY, Optional.empty()));
   }
 
   Key key() {

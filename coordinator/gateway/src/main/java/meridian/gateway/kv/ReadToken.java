@@ -3,16 +3,15 @@ package meridian.gateway.kv;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import meridian.client.ReadTransaction;
 import meridian.client.Wanted;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.txn.Entry;
 
-/// A token that summarizes the rows that a read found in a range. A commit reads the range again
-/// and compares, which also detects new and deleted keys. The token has no timestamp, so it never
-/// expires.
-record ReadToken(KeyRange range, int rows, ByteString hash) {
+/// The token of a read of whole rows.
+record ReadToken(KeyRange range, int rows, ByteString hash) implements SeenToken {
   private static final char KIND = 's';
   private static final int PAYLOAD_BYTES = Short.BYTES + SequenceHasher.BYTES;
 
@@ -35,7 +34,7 @@ record ReadToken(KeyRange range, int rows, ByteString hash) {
                     token.range(),
                     ByteBuffer.wrap(token.payload()).getShort(),
                     ByteString.copyFrom(token.payload()).substring(Short.BYTES)))
-        .filter(seen -> seen.rows >= 0 && seen.rows <= Limits.PAGE_ROWS_MAX)
+        .filter(seen -> seen.rows >= 0 && seen.rows <= Limits.STREAMED_PAGE_ROWS_MAX)
         .orElseThrow(
             () ->
                 CallFailure.invalid(
@@ -44,7 +43,8 @@ record ReadToken(KeyRange range, int rows, ByteString hash) {
                         + "'"));
   }
 
-  String format() {
+  @Override
+  public String format() {
     return new RangeToken(
             range,
             ByteBuffer.allocate(PAYLOAD_BYTES)
@@ -54,13 +54,14 @@ record ReadToken(KeyRange range, int rows, ByteString hash) {
         .format(KIND);
   }
 
-  /// Returns the read that revalidates this token. It asks for just one row more than before, which
-  /// suffices to detect growth.
-  Wanted reread() {
-    return new Wanted(range, rows + 1, false);
+  /// Asks for just one row more than before, which suffices to detect growth.
+  @Override
+  public Optional<Wanted> prefetch() {
+    return Optional.of(new Wanted(range, rows + 1, false));
   }
 
-  boolean holds(ReadTransaction tx) {
-    return equals(of(range, tx.scan(range).limit(reread().limit()).list()));
+  @Override
+  public boolean holds(ReadTransaction tx) {
+    return equals(of(range, tx.scan(range).limit(rows + 1).list()));
   }
 }

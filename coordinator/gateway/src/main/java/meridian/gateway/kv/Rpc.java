@@ -14,6 +14,7 @@ import dev.meridian.v1.CreateFeedRequest;
 import dev.meridian.v1.DeleteRangeRequest;
 import dev.meridian.v1.DeleteRequest;
 import dev.meridian.v1.DropFeedRequest;
+import dev.meridian.v1.EstimateRequest;
 import dev.meridian.v1.GetFeedRequest;
 import dev.meridian.v1.GetLeaseRequest;
 import dev.meridian.v1.GetRequest;
@@ -59,6 +60,7 @@ enum Rpc {
   WATCH(WatchRequest.getDefaultInstance(), "Streams changes, one JSON object per line."),
   STATUS(StatusRequest.getDefaultInstance(), "Returns the cluster's epoch."),
   COUNT(CountRequest.getDefaultInstance(), "Counts the keys of a prefix or range."),
+  ESTIMATE(EstimateRequest.getDefaultInstance(), "Estimates the size of a prefix or range."),
   DELETE_RANGE(DeleteRangeRequest.getDefaultInstance(), "Deletes the keys of a prefix or range."),
   RELEASE(ReleaseRequest.getDefaultInstance(), "Releases keys that were read for update."),
   GRANT(GrantRequest.getDefaultInstance(), "Creates a lease."),

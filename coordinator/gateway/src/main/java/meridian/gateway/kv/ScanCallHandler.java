@@ -1,33 +1,25 @@
 package meridian.gateway.kv;
 
-import com.google.protobuf.Message;
-import dev.meridian.v1.CountRequest;
-import dev.meridian.v1.CountResponse;
 import dev.meridian.v1.Row;
 import dev.meridian.v1.ScanRequest;
 import dev.meridian.v1.ScanResponse;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.IntPredicate;
 import meridian.client.Database;
-import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
-import meridian.client.ReadTransaction;
-import meridian.model.ErrorReason;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
-import meridian.model.Timestamp;
+import meridian.txn.Projection;
+import meridian.txn.Projection.Plain;
+import meridian.txn.Reading;
 import meridian.txn.TxnOptions;
 
-/// Implements the Scan and Count calls.
+/// Implements the Scan call.
 record ScanCallHandler(Database db, CallMemoryBudget allowance) {
-  /// The pages of a snapshot that one call counts. Their tokens fit in a response.
-  private static final int COUNT_PAGES_MAX = 256;
-
   ScanResponse scan(ScanRequest request) {
-    PageToken from = start(request, request.getReverse());
-    ReadOptions how = options(from, request.getReads());
+    PageToken from = PageToken.of(request, request.getReverse());
+    ReadOptions how = from.options(db, request.getReads());
     Answer answer = answer(request, from.rest(), how);
     if (answer.next().filter(next -> next.snapshot().isEmpty()).isPresent()
         && how.reads() != TxnOptions.Reads.NEAREST) {
@@ -37,7 +29,7 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
     }
     allowance.hold(answer.bytes());
     ScanResponse.Builder response = answer.response();
-    answer.next().ifPresent(next -> response.setNext(continued(next, request.getReverse())));
+    answer.next().ifPresent(next -> response.setNext(next.issue(db, request.getReverse())));
     return response.setSession(db.sessionToken()).build();
   }
 
@@ -46,118 +38,99 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
 
   private Answer answer(ScanRequest request, KeyRange range, ReadOptions how) {
     int limit = limit(request);
+    Projection shown = projection(request);
     var pending = new PendingWrites(request.getPendingList());
-    int rows = pending.rowsToRead(range, limit);
-    ScanPage page =
-        db.reading(
-            how,
-            tx -> ScanPage.read(tx, range, rows, request.getReverse(), request.getLifetimes()));
+    ScanPage page = read(request, range, how, shown, pending, limit);
     var format =
         new ReadRow.Format(
             request.getBinary(),
             request.getTuples(),
-            !request.getKeysOnly(),
+            shown == Plain.ROWS,
             request.getLifetimes() ? Optional.of(db.now()) : Optional.empty());
     var response = ScanResponse.newBuilder();
-    List<ReadRow> visible = page.after(pending);
+    Optional<KeyRange> passed = Optional.empty();
     long bytes = 0;
-    for (int i = 0; i < visible.size(); i++) {
-      Row row = visible.get(i).toMessage(format);
-      if (i == limit || bytes + row.getSerializedSize() > ScanPage.BYTES_MAX) {
-        page = page.endingAt(visible.get(i - 1).key());
+    for (ReadRow visible : listed(page.after(pending), shown)) {
+      Row row = visible.toMessage(format);
+      if (response.getRowsCount() == limit
+          || bytes + row.getSerializedSize() > ScanPage.BYTES_MAX) {
+        page = page.endingAt(passed.orElseThrow());
         break;
       }
       bytes += row.getSerializedSize();
       response.addRows(row);
+      passed = Optional.of(ScanPage.keysOf(visible.key(), shown));
     }
     boolean hasAll =
         request.getLimitIsTotal()
             && request.hasLimit()
             && response.getRowsCount() == request.getLimit();
-    return new Answer(response.addSeen(page.seen()), bytes, page.next().filter(_ -> !hasAll));
+    return new Answer(response.addSeen(page.seen()), bytes, page.next(passed).filter(_ -> !hasAll));
   }
 
-  private ReadOptions options(PageToken from, String reads) {
-    return from.snapshot()
-        .map(ReadOptions::at)
-        .orElseGet(() -> ReadCallHandler.options(db, reads, from.rest()));
-  }
-
-  /// Returns the text of a token, and retains its snapshot until the caller comes back.
-  private String continued(PageToken next, boolean isReverse) {
-    next.snapshot().ifPresent(db::continueScan);
-    return next.format(isReverse);
-  }
-
-  CountResponse count(CountRequest request) {
-    PageToken from = start(request, false);
-    ReadOptions how = options(from, request.getReads());
-    var pending = new PendingWrites(request.getPendingList());
-    CountResponse.Builder response =
-        how.reads() == TxnOptions.Reads.SNAPSHOT
-            ? countSnapshot(from, how, pending)
-            : countAtOnce(from, how, pending);
-    return response.setSession(db.sessionToken()).build();
-  }
-
-  private CountResponse.Builder countAtOnce(
-      PageToken from, ReadOptions how, PendingWrites pending) {
-    try {
-      return db.reading(
-          how, tx -> countPages(from, pending, next -> fullPage(tx, next), _ -> true));
-    } catch (PermanentException failed) {
-      throw failed.errorReason() == ErrorReason.LIMIT_EXCEEDED
-          ? new CallFailure(
-              FailureReason.LIMIT_EXCEEDED,
-              failed.getMessage() + ". With the reads 'snapshot', a count can have any size")
-          : failed;
-    }
-  }
-
-  /// Counts for half of the timeout, and holds one page at a time.
-  private CountResponse.Builder countSnapshot(
-      PageToken from, ReadOptions how, PendingWrites pending) {
-    Timestamp until = db.now().plusMillis(db.options().timeout().toMillis() / 2);
-    return countPages(
-        from,
-        pending,
-        next -> db.reading(next.reads(how), tx -> fullPage(tx, next)),
-        pages -> pages < COUNT_PAGES_MAX && db.now().isBefore(until));
-  }
-
-  /// @param continues whether to read on after this many pages
-  private CountResponse.Builder countPages(
-      PageToken from,
+  private ScanPage read(
+      ScanRequest request,
+      KeyRange range,
+      ReadOptions how,
+      Projection shown,
       PendingWrites pending,
-      Function<PageToken, ScanPage> reader,
-      IntPredicate continues) {
-    var response = CountResponse.newBuilder();
-    Optional<PageToken> next = Optional.of(from);
-    do {
-      ScanPage page = reader.apply(next.orElseThrow());
-      response.setCount(response.getCount() + page.after(pending).size()).addSeen(page.seen());
-      next = page.next();
-    } while (next.isPresent() && continues.test(response.getSeenCount()));
-    next.ifPresent(rest -> response.setNext(continued(rest, false)));
-    return response;
+      int limit) {
+    Projection stored = shown;
+    if (shown != Plain.ROWS && (request.getLifetimes() || !db.isUpgraded())) {
+      stored = Plain.ROWS; // Other gateways may not know a TallyToken yet.
+    } else if (shown != Plain.ROWS && pending.touches(range)) {
+      stored = Plain.KEYS; // The first key of a prefix may be deleted.
+    }
+    boolean isFolded = shown instanceof Projection.Prefixes && !stored.equals(shown);
+    int rows = pending.rowsToRead(range, isFolded ? Limits.PAGE_ROWS_MAX : limit);
+    var asked = new Reading.Range(range, rows, request.getReverse(), stored);
+    return db.reading(
+        how,
+        tx -> {
+          ScanPage page = ScanPage.read(tx, asked);
+          if (request.getLifetimes() && !page.rows().isEmpty()) {
+            tx.requireLifetimes();
+          }
+          return page;
+        });
   }
 
-  private static ScanPage fullPage(ReadTransaction tx, PageToken from) {
-    return ScanPage.read(tx, from.rest(), Limits.PAGE_ROWS_MAX, false, false);
+  /// Replaces the rows of a listing by their distinct prefixes.
+  private static List<ReadRow> listed(List<ReadRow> rows, Projection shown) {
+    return shown instanceof Projection.Prefixes
+        ? rows.stream()
+            .map(row -> shown.prefixOf(row.key()).orElse(row.key()))
+            .distinct()
+            .map(ReadRow::ofKey)
+            .toList()
+        : rows;
   }
 
-  private static PageToken start(Message request, boolean isReverse) {
-    KeyRange range = MessageFields.range(request);
-    return MessageFields.text(request, "after")
-        .map(after -> PageToken.parse(after, range, isReverse))
-        .orElse(new PageToken(range, Optional.empty()));
+  private static Projection projection(ScanRequest request) {
+    Optional<Key> delimiter = MessageFields.bytes(request, "delimiter").map(Key::wrap);
+    if (delimiter.isEmpty()) {
+      return request.getKeysOnly() ? Plain.KEYS : Plain.ROWS;
+    }
+    if (delimiter.get().isEmpty() || delimiter.get().size() > TallyToken.DELIMITER_BYTES_MAX) {
+      throw CallFailure.invalid(
+          "delimiter: expected 1 to %d bytes, not %d"
+              .formatted(TallyToken.DELIMITER_BYTES_MAX, delimiter.get().size()));
+    }
+    if (request.getLifetimes()) {
+      throw CallFailure.invalid("prefixes have no lifetimes: omit lifetimes or delimiter");
+    }
+    int offset = MessageFields.key(request, "prefix").map(Key::size).orElse(0);
+    return new Projection.Prefixes(offset, delimiter.get());
   }
 
-  private static int limit(ScanRequest request) {
+  /// Gateways of release 0.5.0 refuse the token of a page above the default size.
+  private int limit(ScanRequest request) {
     int limit = request.hasLimit() ? request.getLimit() : Limits.PAGE_ROWS_MAX;
     if (limit < 1) {
       throw CallFailure.invalid("limit: expected 1 or more, not " + limit);
     }
-    return Math.min(limit, Limits.PAGE_ROWS_MAX);
+    return limit <= Limits.PAGE_ROWS_MAX
+        ? limit
+        : Math.min(limit, db.isUpgraded() ? Limits.STREAMED_PAGE_ROWS_MAX : Limits.PAGE_ROWS_MAX);
   }
 }

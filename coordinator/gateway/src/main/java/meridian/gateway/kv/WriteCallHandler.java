@@ -53,11 +53,27 @@ record WriteCallHandler(Database db, String user) {
   }
 
   private Message apply(Message request, ConditionalCommit commit, Optional<ParkedTurns> turns) {
+    try {
+      return apply(request, commit, turns, false);
+    } catch (PermanentException refused) {
+      if (!commit.isRefusedAddition(refused)) {
+        throw refused;
+      }
+      // Nothing was written. Fail in the same way as an addition that runs as a program.
+      return apply(request, commit, turns, true);
+    }
+  }
+
+  private Message apply(
+      Message request,
+      ConditionalCommit commit,
+      Optional<ParkedTurns> turns,
+      boolean readsCounters) {
     Message response = WriteResponse.getDefaultInstance();
     Function<Transaction, Message> work =
         tx -> {
           turns.ifPresent(own -> db.stateless().admit(tx, own));
-          commit.applyTo(tx);
+          commit.applyTo(tx, readsCounters);
           return response;
         };
     Optional<IdempotencyReceipt> receipt = IdempotencyReceipt.of(db, user, request);

@@ -6,7 +6,7 @@
 /// its stream to the same dispatcher.
 ///
 /// Leases and claims on locks are rows in the cluster ([LeaseCallHandler], [LockCallHandler]). A
-/// transaction's state travels with its calls, as [ReadToken], [PendingWrites] and [HoldToken].
+/// transaction's state travels with its calls, as [SeenToken], [PendingWrites] and [HoldToken].
 ///
 /// A new call needs its messages in `kv.proto`, a constant in [Rpc] and a case in
 /// [KeyValueService]. To offer it in pipelines, add a field with the same number to `Operation` and

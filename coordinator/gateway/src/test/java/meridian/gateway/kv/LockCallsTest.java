@@ -158,7 +158,7 @@ class LockCallsTest extends TwoGateways {
               "lock unlock", claim + foreign + "}",
               "lock", "{'key': 'x', 'claim': 'c', " + own + "}",
               "leader observe", "{'key': 'x'}",
-              "count deleterange", "{'prefix': 'c'}",
+              "count estimate deleterange", "{'prefix': 'c'}",
               "get", "{'keys': ['x'], 'forUpdate': true}",
               "createfeed", "{'feed': 'f', 'prefix': 'cart/', 'keep': '1h'}")
           .forEach(

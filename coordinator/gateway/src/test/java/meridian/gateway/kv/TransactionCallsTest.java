@@ -64,6 +64,76 @@ class TransactionCallsTest extends TwoGateways {
     }
   }
 
+  @Test
+  void listingsAndKeysShowPendingWritesAndAreValidated() {
+    var random = new Random(2);
+    for (int round = 0; round < 30; round++) {
+      List<String> writes =
+          Stream.generate(() -> randomWrite(random))
+              .limit(random.nextInt(6))
+              .map(write -> write.replace("p/", "d/"))
+              .map(
+                  write ->
+                      write.replaceAll(
+                          "'key': 'd/([0-5])", "'key': 'd/" + random.nextInt(3) + "/$1"))
+              .toList();
+      boolean lists = random.nextBoolean();
+      String scan = "{'prefix': 'd/', 'reverse': " + random.nextBoolean();
+      String kind = (lists ? ", 'delimiter': '/'" : ", 'keysOnly': true") + ", 'limit': 2";
+      var seen = new JsonArray();
+      List<String> keys = new ArrayList<>();
+      String after = "";
+      do {
+        JsonObject page =
+            api.ok("scan", scan + kind + ", 'pending': " + writes + ", 'after': '" + after + "'}");
+        keys.addAll(column(page, "key"));
+        seen.addAll(page.getJsonArray("seen"));
+        after = page.getString("next", "");
+      } while (!after.isEmpty());
+
+      other.ok("commit", "{'unchanged': " + seen + ", 'writes': " + writes + "}");
+      assertEquals(
+          column(api.ok("scan", scan + "}"), "key").stream()
+              .map(key -> lists ? key.replaceFirst("(d/./).*", "$1") : key)
+              .distinct()
+              .toList(),
+          keys);
+    }
+    api.ok("put", "{'key': 'e/a/1', 'value': ''}");
+    JsonObject listing = api.ok("scan", "{'prefix': 'e/', 'delimiter': '/'}");
+    String validation = "{'unchanged': " + listing.getJsonArray("seen") + "}";
+    api.ok("put", "{'key': 'e/a/2', 'value': ''}");
+    api.ok("commit", validation);
+    api.ok("put", "{'key': 'e/b/1', 'value': ''}");
+    api.fails(409, "changed", "commit", validation);
+    api.fails(400, "1 to 16 bytes", "scan", "{'delimiter': ''}");
+  }
+
+  @Test
+  void anEstimateDividesARange() {
+    var batch = new Batch();
+    IntStream.range(10, 50).forEach(i -> batch.put(Key.utf8("z/" + i), Value.wrap(new byte[80])));
+    db.batch(batch);
+    JsonObject estimate = api.ok("estimate", "{'prefix': 'z/', 'parts': 2}");
+    assertEquals("4000", estimate.getString("bytes"));
+    assertEquals("z/30", estimate.getJsonArray("splitPoints").getJsonObject(0).getString("key"));
+    api.fails(400, "1 to 500", "estimate", "{'parts': 0}");
+  }
+
+  @Test
+  void anAdditionToTextFailsTheWholeCommit() {
+    api.ok("put", "{'key': 'text', 'value': 'x'}");
+    String commit =
+        "{'conditions': [{'key': 'none', 'absent': true}], 'put': [{'key': 'none', 'value': '1'}],"
+            + " 'add': [{'key': 'text', 'delta': 1}]}";
+    assertEquals(
+        "PROGRAM_ABORTED",
+        new JsonObject(api.post("commit", commit).body())
+            .getJsonObject("error")
+            .getString("reason"));
+    assertEquals(List.of(), column(api.ok("get", "{'keys': ['none']}"), "key"));
+  }
+
   private static String randomWrite(Random random) {
     int key = random.nextInt(8);
     return switch (random.nextInt(6)) {
@@ -235,7 +305,7 @@ class TransactionCallsTest extends TwoGateways {
   @Test
   void aCountThatRunsOutOfTimeContinuesInItsSnapshot() {
     var batch = new Batch();
-    IntStream.range(0, 1_100).forEach(i -> batch.put(Key.utf8("c/" + i), Value.EMPTY));
+    IntStream.range(0, 10_100).forEach(i -> batch.put(Key.utf8("c/" + i), Value.EMPTY));
     db.batch(batch);
     assertEquals(
         List.of(""), column(api.ok("get", "{'keys': ['c/1'], 'reads': 'snapshot'}"), "value"));
@@ -249,7 +319,7 @@ class TransactionCallsTest extends TwoGateways {
             .map(response -> new JsonObject(response.body()))
             .findFirst()
             .orElseThrow();
-    assertEquals("1000", first.getString("count"));
+    assertEquals("10000", first.getString("count"));
     api.ok("deleterange", "{'prefix': 'c/'}");
     assertEquals(
         "100",

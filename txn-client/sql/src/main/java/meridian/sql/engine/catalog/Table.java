@@ -3,6 +3,7 @@ package meridian.sql.engine.catalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
@@ -37,6 +38,11 @@ public interface Table {
   /// @param context supplies the transaction, since a plan can run in any
   Batches read(
       Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context);
+
+  /// Returns the number of rows that [#read] would return, if the table can find it more cheaply.
+  default OptionalLong count(Index index, List<Range> ranges, Context context) {
+    return OptionalLong.empty();
+  }
 
   /// Returns the positions of the primary key's columns. A key that was added to a table with rows
   /// need not be the one by which they are stored.

@@ -57,7 +57,10 @@ public final class Compiler {
           Streaming.append(append.inputs().stream().map(this::compile).toList());
       case Relation.Expand expand -> new ExpandOperator(this, expand);
       case Relation.Join join -> new JoinOperator(this, join);
-      case Relation.Aggregate aggregate -> new AggregateOperator(this, aggregate);
+      case Relation.Aggregate aggregate ->
+          counts.isEmpty()
+              ? CountOperator.of(this, aggregate)
+              : new AggregateOperator(this, aggregate);
       case Relation.Window window -> new WindowOperator(this, window);
       case Relation.Sort sort -> new SortOperator(this, sort);
       case Relation.IncrementalSort sort -> IncrementalSortOperator.of(this, sort);

@@ -43,6 +43,10 @@ final class Concealment {
     }
   }
 
+  boolean hasSources() {
+    return !sources.isEmpty();
+  }
+
   /// Reads searches into a transaction, or else their gaps.
   ///
   /// @param plain further ranges for the same request, whose bounds reveal nothing

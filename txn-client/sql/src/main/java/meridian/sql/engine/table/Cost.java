@@ -111,6 +111,18 @@ public final class Cost {
     }
   }
 
+  /// Whether the run ends once it has read some amount.
+  boolean hasBudget() {
+    return limitsScans() || keysMax < Long.MAX_VALUE;
+  }
+
+  /// Notes a range whose rows the servers have counted. Like an empty search, it counts as one key.
+  void countSummary(long rows) {
+    rounds++;
+    keys++;
+    rowsScanned += rows;
+  }
+
   void count(List<Known> pages) {
     rounds++;
     for (Known page : pages) {

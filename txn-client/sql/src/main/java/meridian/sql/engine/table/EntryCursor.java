@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import meridian.client.Wanted;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -18,10 +19,18 @@ final class EntryCursor {
   /// How much larger a page is than all before it, if the reader wants few rows at a time.
   private static final int PAGE_GROWTH = 8;
 
+  /// How many entries of a range are read page by page, before it is read ahead.
+  private static final int STREAMED_FROM_ROWS = 2 * Limits.PAGE_ROWS_MAX;
+
   /// A range, with the entries that have been read but not yet returned.
   private static final class Part {
     final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
     KeyRange left;
+
+    /// The pages of `left`, once the range has turned out to be long.
+    Optional<Iterator<List<Entry>>> stream = Optional.empty();
+
+    long read;
 
     Part(KeyRange left) {
       this.left = left;
@@ -99,7 +108,33 @@ final class EntryCursor {
         .orElseThrow();
   }
 
+  /// Takes the next page of each tablespace's current range, if that is long. Returns whether it
+  /// has done so for any.
+  private boolean fetchStreamed() {
+    boolean hasFetched = false;
+    for (ArrayDeque<Part> stream : streams) {
+      Part part = stream.getFirst();
+      if (part.needsPage() && part.stream.isEmpty() && part.read >= STREAMED_FROM_ROWS) {
+        part.stream = storage.stream(part.left, isReversed);
+      }
+      if (part.needsPage() && part.stream.isPresent()) {
+        hasFetched = true;
+        if (part.stream.get().hasNext()) {
+          List<Entry> page = part.stream.get().next();
+          storage.countStreamed(page);
+          part.entries.addAll(page);
+        } else {
+          part.left = KeyRange.NONE;
+        }
+      }
+    }
+    return hasFetched;
+  }
+
   private void fetch(int pageRows) {
+    if (fetchStreamed()) {
+      return;
+    }
     var parts = new ArrayList<Part>();
     var wanted = new ArrayList<Wanted>();
     for (ArrayDeque<Part> stream : streams) {
@@ -115,6 +150,7 @@ final class EntryCursor {
     List<Storage.Page> pages = storage.read(wanted);
     for (int i = 0; i < parts.size(); i++) {
       parts.get(i).entries.addAll(pages.get(i).entries());
+      parts.get(i).read += pages.get(i).entries().size();
       parts.get(i).left = pages.get(i).left();
     }
   }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDeclaration;
@@ -271,6 +272,25 @@ public final class KeyValueTable implements ChangeableTable {
       }
       return batch;
     };
+  }
+
+  @Override
+  public OptionalLong count(Index index, List<Range> ranges, Context context) {
+    if (description.definition().contents() == TableDefinition.Contents.UNPOPULATED) {
+      return OptionalLong.empty(); // A read reports the error.
+    }
+    var owner = (StorageContext) context;
+    Storage storage = owner.storage();
+    storage.footprint().queriedTables.add(number());
+    OptionalLong count =
+        storage.count(
+            new TableReader(this, storage, false)
+                .streams(path(index), ranges, false).stream().flatMap(List::stream).toList());
+    boolean isAll = !index.isPartial() && ranges.equals(List.of(Range.ALL));
+    if (count.isPresent() && (isAll || count.getAsLong() >= Batches.SIZE)) {
+      owner.observe(description.definition(), count.getAsLong(), isAll);
+    }
+    return count;
   }
 
   /// Reads rows in the order of their keys, for a statement that changes them.

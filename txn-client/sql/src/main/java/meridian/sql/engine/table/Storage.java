@@ -4,11 +4,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import meridian.client.Database;
 import meridian.client.Known;
+import meridian.client.RangeScan;
 import meridian.client.ReadTransaction;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
@@ -52,7 +55,8 @@ public final class Storage {
       long home,
       Footprint footprint,
       WriteLog log,
-      BooleanSupplier isUpgraded) {}
+      BooleanSupplier isUpgraded,
+      Optional<Snapshot> snapshot) {}
 
   /// The first entries of a range.
   ///
@@ -60,6 +64,9 @@ public final class Storage {
   record Page(List<Entry> entries, KeyRange left) {}
 
   private static final int LATEST = Integer.MAX_VALUE;
+
+  /// Each counted range takes a round trip, whereas one round reads the rows of a thousand.
+  private static final int COUNTED_RANGES_MAX = 8;
 
   private final Run run;
 
@@ -93,7 +100,17 @@ public final class Storage {
     locks.ifPresent(all -> all.beginRun(footprint));
     cost.countRun();
     return new Storage(
-        new Run(requests, writer, locks, deferred, temporary, home, footprint, log, askedOnce(kv)),
+        new Run(
+            requests,
+            writer,
+            locks,
+            deferred,
+            temporary,
+            home,
+            footprint,
+            log,
+            askedOnce(kv),
+            Optional.empty()),
         0,
         Purpose.QUERY);
   }
@@ -114,7 +131,8 @@ public final class Storage {
             home,
             new Footprint(Set.of(), UnaryOperator.identity()),
             new WriteLog(),
-            askedOnce(kv)),
+            askedOnce(kv),
+            Optional.of(snapshot)),
         0,
         Purpose.QUERY);
   }
@@ -280,6 +298,57 @@ public final class Storage {
       pages.add(page(search, known.get(pages.size())));
     }
     return pages;
+  }
+
+  /// Lets the servers count the entries in disjoint ranges, unless reading them is as good or
+  /// necessary.
+  OptionalLong count(List<KeyRange> ranges) {
+    if (ranges.size() > COUNTED_RANGES_MAX
+        || ranges.stream().anyMatch(range -> range.isPoint() || Temporary.has(range.start()))) {
+      return OptionalLong.empty();
+    }
+    Optional<Function<KeyRange, RangeScan>> scans =
+        run.snapshot()
+            .<Function<KeyRange, RangeScan>>map(then -> then::scan)
+            .or(this::countingScans);
+    if (scans.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    long total = 0;
+    for (KeyRange range : ranges) {
+      run.locks().ifPresent(_ -> run.footprint().addRead(range, purpose));
+      long rows = scans.get().apply(range).count();
+      run.requests().cost().countSummary(rows);
+      total += rows;
+    }
+    return OptionalLong.of(total);
+  }
+
+  /// A transaction counts only on a snapshot. Otherwise its statement must compare the rows that it
+  /// has read. It also needs the rows to conceal a search, or to undo its command's own writes.
+  private Optional<Function<KeyRange, RangeScan>> countingScans() {
+    Cost cost = run.requests().cost();
+    if (run.writer().isEmpty()
+        || cost.hasBudget()
+        || position < run.log().position()
+        || run.requests().concealment().filter(Concealment::hasSources).isPresent()) {
+      return Optional.empty();
+    }
+    checkStamps();
+    Transaction tx = run.writer().get();
+    return tx.snapshot().map(_ -> tx::scan);
+  }
+
+  /// Returns the pages of a long range with several requests in flight, if it reads a snapshot.
+  Optional<Iterator<List<Entry>>> stream(KeyRange range, boolean isReversed) {
+    return run.snapshot()
+        .filter(_ -> !Temporary.has(range.start()))
+        .map(then -> then.scan(range))
+        .map(scan -> (isReversed ? scan.reverse() : scan).pages().iterator());
+  }
+
+  void countStreamed(List<Entry> page) {
+    run.requests().cost().count(List.of(new Known(page, false)));
   }
 
   private Page page(Wanted search, Known known) {
