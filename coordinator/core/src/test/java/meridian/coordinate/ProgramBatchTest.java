@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -332,6 +333,31 @@ class ProgramBatchTest {
     fixture.status(LOW, program, new TxnStatus.Settled(fenced));
     var aborted = (Outcome.Aborted) fixture.takeOne(ClientMessage.Ended.class).outcome();
     assertEquals("it reads too much", aborted.reason().detail());
+  }
+
+  /// L58.
+  @Test
+  void aProgramThatAStageHasLockedOutLeavesItsBatch() {
+    move();
+    TxnPart running = fixture.part(LOW);
+    TxnId locked = move();
+    TxnId free = fixture.txn();
+    var call = ProgramCall.of(Program.parse("add \"b\" -1\nadd \"z\" 1"), Map.of());
+    fixture.from(
+        CLIENT, new ClientMessage.Execute(++requests, free, call, Timestamp.ZERO, timeoutMicros));
+    var reason = AbortReason.at(Kind.LOCK_CONFLICT, key("a"), "a large transaction has locked it");
+    List<List<TxnId>> batches = new ArrayList<>();
+
+    for (int i = 0; i < 6; i++) {
+      fixture.sent.clear();
+      refuses(running, reason);
+      fixture.pass(40_000);
+      running = fixture.part(LOW);
+      batches.add(programs(running));
+    }
+
+    assertTrue(batches.getFirst().containsAll(List.of(locked, free)), batches::toString);
+    assertTrue(batches.contains(List.of(free)), batches::toString);
   }
 
   /// Submits a program, refuses its batch for a conflict with a batch of `sequencer`, and waits out

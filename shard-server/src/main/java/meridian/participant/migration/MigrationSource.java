@@ -210,6 +210,8 @@ final class MigrationSource {
   private boolean isToBeWithdrawn(Migrations logged, boolean isInDoubt, Timestamp clock, Now now) {
     boolean isConverging =
         closures <= CLOSURES_MAX && copier.map(MigrationCopier::isConverging).orElse(true);
+    // A stage may last an hour, and the cluster runs one migration at a time (rule L51).
+    isConverging &= !isStaged(logged.plan().orElseThrow().keys());
     if (progressMicros.isEmpty()
         || (isConverging && !group.hasGaps() && targetClient.hasRoom() && isCutoffNear(clock))) {
       progressMicros = OptionalLong.of(now.monotonicMicros());

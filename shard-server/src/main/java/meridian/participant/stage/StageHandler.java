@@ -150,7 +150,7 @@ public final class StageHandler implements LeaderTask {
     return shardState
         .stages()
         .find(id)
-        .filter(stage -> stage.blocks() >= read.blocks())
+        .filter(stage -> stage.blocks() >= read.blocks() && shardState.isComplete())
         .<StageAnswer>map(
             stage ->
                 StagePages.read(

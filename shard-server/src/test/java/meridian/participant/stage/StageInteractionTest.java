@@ -151,7 +151,13 @@ class StageInteractionTest {
   private boolean migrates() {
     for (int round = 0; round < 20; round++) {
       for (var m : leader.take(ParticipantMessage.CopyKeys.class)) {
-        m.piece().rows().forEach(row -> copied.add(row.key().toUtf8()));
+        m.piece()
+            .rows()
+            .forEach(
+                row ->
+                    copied.add(
+                        row.key().toUtf8()
+                            + row.value().map(value -> "=" + value.toUtf8()).orElse(" deleted")));
         leader.from(PEER, new ParticipantMessage.TargetReply(SHARD, m.id(), true, PEER));
       }
       leader.pass(60_000);
@@ -169,7 +175,55 @@ class StageInteractionTest {
     stage.write(put("i", "1")).commit();
 
     assertTrue(migrates());
-    assertEquals(List.of("h", "i"), copied);
+    assertEquals(List.of("h=1", "i=1"), copied);
+  }
+
+  @Test
+  void aCopyThatHasPassedTheKeysSendsTheStagesRowsToo() {
+    leader.written("k", "1");
+    planMigration();
+    IntStream.range(0, 4).forEach(_ -> close());
+    assertTrue(
+        leader.sent.stream()
+            .anyMatch(send -> send.message() instanceof ParticipantMessage.CopyKeys));
+
+    stage.write(deleteRange("j", "l"), put("h", "1")).commit();
+
+    assertTrue(migrates());
+    assertEquals(List.of("k=1", "h=1", "k deleted"), copied.stream().distinct().toList());
+  }
+
+  @Test
+  void aMigrationThatAStageStallsIsWithdrawn() {
+    stage.write(put("h", "1"));
+    var plan =
+        new Migrations.Plan(
+            SHARD,
+            new ShardId(3),
+            LEAVING,
+            LeaderFixture.OTHER_SERVERS,
+            Migrations.Withdrawal.IF_STALLED,
+            0);
+    leader.learn(LAYOUT.map().planning(plan));
+
+    for (int second = 0; second < 110; second += 5) {
+      leader.skip(5_000_000);
+      stage.receipt();
+      step(leader);
+    }
+
+    assertTrue(leader.shardState().ownership().migrations().last().orElseThrow().isWithdrawal());
+    stage.commit();
+    assertEquals(Map.of("h", "1"), values(leader));
+  }
+
+  @Test
+  void aPartialStateShowsNoStagedRows() {
+    stage.write(put("a", "1"));
+    leader.shardState().markPartialUntil(leader.shardState().slot() + 10);
+
+    var range = new StageRequest.Range(KeyRange.ALL, 10, false);
+    assertInstanceOf(StageAnswer.Retry.class, stage.ask(new StageRequest.Read(1, List.of(range))));
   }
 
   @Test
@@ -238,12 +292,13 @@ class StageInteractionTest {
     List<String> keys = IntStream.range(0, 300).mapToObj("k%03d"::formatted).toList();
     var large =
         new StagedTxn(slow).write(keys.stream().map(key -> put(key, "1")).toArray(Write[]::new));
-    TxnId txn = large.vote(large.receipt());
-    slow.pass(1_500_000);
-    slow.chooseAll();
-    slow.commit(txn, slow.ts(txn));
     List<String> seen = new ArrayList<>();
     ChangeCursor cursor = ChangeCursor.after(Timestamp.ZERO);
+    TxnId txn = large.vote(large.receipt());
+    slow.pass(2_500_000);
+    slow.chooseAll();
+    slow.ask(changesAfter(cursor, 8_000_000));
+    slow.commit(txn, slow.ts(txn));
 
     for (int i = 0; i < 150; i++) {
       slow.ask(changesAfter(cursor, 0));

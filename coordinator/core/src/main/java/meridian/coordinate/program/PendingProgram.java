@@ -47,7 +47,7 @@ final class PendingProgram {
   int batchSize;
 
   /// Whether the program must run in a batch of its own, after a non-retriable refusal such as a
-  /// batch that read too much.
+  /// batch that read too much, or because a stage has locked one of its keys.
   boolean goesAlone;
 
   /// The server to which the program was forwarded, whose reply is awaited until `retryMicros`.

@@ -327,6 +327,7 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
               && (!reason.kind().isRetriable() || reason.kind() == AbortReason.Kind.OVERLOADED);
       program.refusal = isOver ? Optional.empty() : Optional.of(reason);
       program.goesAlone |= !reason.kind().isRetriable() || reason.isQuotaSpent();
+      program.goesAlone |= isLockedOut(program, reason);
       program.endedCompanions += hasEnded ? 1 : 0;
       // A shard refuses a batch in which a program already has an outcome, but names only one such
       // program. A sequencer that crashed may have run hundreds of this batch's programs, and
@@ -341,6 +342,14 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
         alarms.set(program.txn(), program.alarmMicros());
       }
     }
+  }
+
+  /// Whether a stage may hold one of a program's keys. Its lock names no holder and can last an
+  /// hour, so the program must not keep the others of its batch from running (rule L58).
+  private static boolean isLockedOut(PendingProgram program, AbortReason reason) {
+    return reason.kind() == AbortReason.Kind.LOCK_CONFLICT
+        && reason.holder().isEmpty()
+        && reason.key().filter(program.call.footprint().keys()::contains).isPresent();
   }
 
   /// Queries the shards for a program's outcome, which aborts it if it has not run.
