@@ -49,6 +49,12 @@ public final class StageHandler implements LeaderTask {
   private static final AbortReason FORGOTTEN =
       AbortReason.of(AbortReason.Kind.TOO_OLD, "the shard no longer has its writes: run it again");
 
+  /// Clients do not retry this kind by themselves (rule M33).
+  private static final AbortReason DAMAGED =
+      AbortReason.of(
+          AbortReason.Kind.DEADLINE,
+          CoordinatorMessage.ReadRefused.DAMAGED + ": " + CoordinatorMessage.ReadRefused.REMEDY);
+
   /// A request whose answer waits until a slot is applied.
   private record Awaiting(long slot, TxnId stage, NodeId from, long id) {}
 
@@ -245,7 +251,7 @@ public final class StageHandler implements LeaderTask {
         send(request.from(), request.id(), retry("it accepts no blocks now"), out);
         break;
       }
-      switch (admitter.admit(queue, queues.values(), clock, now, out)) {
+      switch (admit(queue, clock, now, out)) {
         case BlockAdmitter.Wait _ -> {
           return;
         }
@@ -273,6 +279,20 @@ public final class StageHandler implements LeaderTask {
       }
     }
     discardQueue(queue.stage);
+  }
+
+  /// Tries a queue's first block. After damage, the queue is discarded, so that it neither keeps
+  /// its locks nor stops the other queues; its client sends the blocks again.
+  private BlockAdmitter.Verdict admit(BlockQueue queue, Timestamp clock, Now now, Effects out) {
+    try {
+      return admitter.admit(queue, queues.values(), clock, now, out);
+    } catch (CorruptRecord damaged) {
+      if (group.isUnrepairable(damaged.extent())) {
+        return new BlockAdmitter.Refuse(DAMAGED, false);
+      }
+      discardQueue(queue.stage);
+      throw damaged;
+    }
   }
 
   private void discardQueue(TxnId id) {

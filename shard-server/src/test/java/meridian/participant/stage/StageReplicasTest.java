@@ -207,6 +207,37 @@ class StageReplicasTest {
   }
 
   @Test
+  void aBlockThatNeedsAKeyWhichEveryReplicaHasLostIsRefused() {
+    net.run(1_000_000, ALL);
+    net.write(A, put("a", 1), ALL);
+    net.run(500_000, ALL);
+    Key key = Key.utf8("a");
+    for (NodeId node : ALL) {
+      assertTrue(net.machines.get(node).disk.corruptVersion(SHARD, key, new Random(1)));
+      net.restart(node);
+    }
+    TxnId stage = newId();
+    List<Write> adds = List.of(new Write.Add(key, 1));
+    var block =
+        new StageRequest.Append(1, stage, Isolation.SERIALIZABLE, Timestamp.ZERO, List.of(), adds);
+
+    for (int i = 0; i < 40; i++) {
+      var request = new ParticipantMessage.ToStage(SHARD, 1, stage, block);
+      net.step(leader(), new Input.Deliver(CLIENT, Timestamp.ZERO, request));
+      net.run(500_000, ALL);
+    }
+
+    assertTrue(
+        net.delivered.stream()
+            .anyMatch(
+                letter ->
+                    letter.message()
+                            instanceof CoordinatorMessage.FromStage(_, _, StageAnswer.Refused no)
+                        && no.reason().detail().contains("damaged")));
+    assertTrue(state(leader()).stages().isEmpty());
+  }
+
+  @Test
   void aSplitOfTheLastKeysLeavesTheHiddenOnesWithTheirShard() {
     net = new TransferFixture(Tuning.DEFAULT);
     net.run(1_000_000, ALL);
