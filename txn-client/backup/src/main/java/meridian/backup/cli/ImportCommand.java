@@ -24,6 +24,7 @@ import meridian.backup.text.TextFormat;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
+import meridian.terminal.EncodingConverter;
 import meridian.terminal.FormatOption;
 import meridian.terminal.OutputFormat;
 import picocli.CommandLine.Command;
@@ -73,6 +74,7 @@ public final class ImportCommand extends ImportExportCommand {
 
   @Option(
       names = "--encoding",
+      converter = EncodingConverter.class,
       paramLabel = "NAME",
       description =
           "The encoding of a file that has no byte order mark, such as windows-1252 (default: UTF-8).")
