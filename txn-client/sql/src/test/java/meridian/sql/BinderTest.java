@@ -147,7 +147,7 @@ class BinderTest extends Cases {
             "create event trigger g on sql_drop execute function f()", "CREATE EVENT TRIGGER",
             "create aggregate f(int) (sfunc = int4pl, stype = int)", "CREATE AGGREGATE",
             "do $$ $$ language plperl", "language",
-            "create table p(a int) partition by range (a)", "PARTITION BY",
+            "create table p(a int) inherits (t)", "INHERITS",
             "create table p(a tsvector)", "tsvector",
             "select to_tsvector(s) from t", "to_tsvector")
         .forEach((sql, name) -> fails("0A000", name, sql));

@@ -315,8 +315,7 @@ class ForeignDumpTest {
         "plperl is not supported");
     assertRefused(
         POSTGRES + "CREATE UNIQUE INDEX i ON public.t USING btree (soundslike(a));", "soundslike");
-    assertRefused(
-        POSTGRES + "CREATE TABLE u (a int) PARTITION BY HASH (a);", "PARTITION BY is not");
+    assertRefused(POSTGRES + "CREATE TABLE u (a int) INHERITS (t);", "INHERITS");
     assertRefused("SET client_encoding = 'SJIS';", "--encoding=UTF8");
     assertRefused("SET standard_conforming_strings = off;", "backslashes");
     assertRefused("COPY other.t FROM stdin;\n\\.\n", "other");

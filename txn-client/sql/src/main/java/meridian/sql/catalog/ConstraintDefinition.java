@@ -163,7 +163,7 @@ public sealed interface ConstraintDefinition {
           other);
     }
 
-    ForeignKey mapPlaces(UnaryOperator<List<Integer>> change) {
+    public ForeignKey mapPlaces(UnaryOperator<List<Integer>> change) {
       return new ForeignKey(
           name,
           change.apply(places),

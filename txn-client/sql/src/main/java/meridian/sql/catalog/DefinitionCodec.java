@@ -169,11 +169,14 @@ final class DefinitionCodec {
     out.integer(DIALECT);
     List<ConstraintDefinition.ForeignKey> keys =
         table.constraints(ConstraintDefinition.ForeignKey.class);
+    boolean hasPartitioning = !isFormer && !table.partitioning().equals(Partitioning.NONE);
     boolean hasKeyOptions =
-        !isFormer
-            && keys.stream()
-                .anyMatch(
-                    key -> !key.options().equals(ConstraintDefinition.ForeignKey.Options.NONE));
+        hasPartitioning
+            || (!isFormer
+                && keys.stream()
+                    .anyMatch(
+                        key ->
+                            !key.options().equals(ConstraintDefinition.ForeignKey.Options.NONE)));
     boolean hasAdditions =
         !isFormer
             && (hasKeyOptions
@@ -206,6 +209,9 @@ final class DefinitionCodec {
           key ->
               writeAll(
                   out.bool(key.options().matchesFully()), key.options().cleared(), out::integer));
+    }
+    if (hasPartitioning) {
+      table.partitioning().write(out);
     }
   }
 
@@ -411,7 +417,7 @@ final class DefinitionCodec {
                       ? key.with(new ConstraintDefinition.ForeignKey.Options(in.bool(), places(in)))
                       : one);
     }
-    return table;
+    return in.isAtEnd() ? table : table.with(Partitioning.read(in));
   }
 
   /// A key with a unique index is checked at once, whatever an earlier format has recorded.

@@ -61,6 +61,7 @@ final class DefinitionTerms {
         .filter(key -> !key.isImplied())
         .forEach(key -> addName(schema + DistinctNames.withoutSuffix(key.name())));
     table.parents().forEach(this::addNumber);
+    table.partitioning().parent().ifPresent(this::addNumber);
     table.identitySequences().forEach(this::addNumber);
     table.columns().forEach(column -> column.declared().ownedSequences().forEach(this::addNumber));
     if (table.isMaterializedView()) {

@@ -27,7 +27,8 @@ public record TableDefinition(
     List<ConstraintDefinition> constraints,
     String comment,
     Contents contents,
-    Placement placement)
+    Placement placement,
+    Partitioning partitioning)
     implements Definition.Named {
   /// Where the rows come from. The names are stored.
   public enum Contents {
@@ -46,6 +47,33 @@ public record TableDefinition(
     columns = List.copyOf(columns);
     indexes = List.copyOf(indexes);
     constraints = List.copyOf(constraints);
+  }
+
+  public TableDefinition(
+      long number,
+      String name,
+      long stamp,
+      List<ColumnDefinition> columns,
+      int placesUsed,
+      List<IndexDefinition> indexes,
+      int indexesUsed,
+      List<ConstraintDefinition> constraints,
+      String comment,
+      Contents contents,
+      Placement placement) {
+    this(
+        number,
+        name,
+        stamp,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        constraints,
+        comment,
+        contents,
+        placement,
+        Partitioning.NONE);
   }
 
   /// Returns the column at a position in the stored row.
@@ -146,7 +174,8 @@ public record TableDefinition(
         constraints,
         comment,
         contents,
-        placement);
+        placement,
+        partitioning);
   }
 
   private TableDefinition withProperties(
@@ -162,7 +191,8 @@ public record TableDefinition(
         constraints,
         comment,
         contents,
-        placement);
+        placement,
+        partitioning);
   }
 
   public TableDefinition named(String other) {
@@ -177,7 +207,8 @@ public record TableDefinition(
         constraints,
         comment,
         contents,
-        placement);
+        placement,
+        partitioning);
   }
 
   public TableDefinition commented(String text) {
@@ -192,7 +223,8 @@ public record TableDefinition(
         constraints,
         text,
         contents,
-        placement);
+        placement,
+        partitioning);
   }
 
   /// Returns a copy with all its stored SQL changed.
@@ -203,7 +235,8 @@ public record TableDefinition(
                 one instanceof ConstraintDefinition.Check(String check, String sql, boolean isValid)
                     ? new ConstraintDefinition.Check(check, change.apply(sql), isValid)
                     : one)
-        .mapTerms(term -> term.map(change));
+        .mapTerms(term -> term.map(change))
+        .with(partitioning.mapTerms(change));
   }
 
   public TableDefinition renumbered(long other) {
@@ -267,7 +300,8 @@ public record TableDefinition(
             constraints,
             comment,
             contents,
-            placement)
+            placement,
+            partitioning)
         .withParts(columns, indexes, constraints);
   }
 
@@ -395,6 +429,7 @@ public record TableDefinition(
           .computed()
           .ifPresent(computed -> computed.terms().forEach(term -> texts.add(term.sql())));
     }
+    partitioning.terms().forEach(texts);
     return texts.build();
   }
 
@@ -433,6 +468,30 @@ public record TableDefinition(
 
   public boolean isMaterializedView() {
     return contents == Contents.MATERIALIZED || contents == Contents.UNPOPULATED;
+  }
+
+  public boolean isPartitioned() {
+    return partitioning.key().isPresent();
+  }
+
+  public boolean isPartition() {
+    return partitioning.bound().isPresent();
+  }
+
+  public TableDefinition with(Partitioning other) {
+    return new TableDefinition(
+        number,
+        name,
+        stamp,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        constraints,
+        comment,
+        contents,
+        placement,
+        other);
   }
 
   public boolean isTemporary() {

@@ -82,6 +82,7 @@ final class Dependencies {
         scans.add(scan);
         if (scan.table() instanceof KeyValueTable stored) {
           tables.add(stored);
+          readsCatalog |= stored.isPartitioned(); // No stamp tells that it has other partitions.
         } else {
           readsCatalog = true;
         }

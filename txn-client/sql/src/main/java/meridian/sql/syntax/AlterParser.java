@@ -21,6 +21,7 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
     Kind kind = common.kind("ALTER");
     in.refuse("ALL IN TABLESPACE", "move each table");
     boolean ifExists = RELATIONS.contains(kind) && in.take("IF", "EXISTS");
+    boolean isOnly = in.is("ONLY");
     Target target = kind == Kind.TABLE ? new Target(kind, common.table()) : common.target(kind);
     if (in.take("RENAME", "TO")) {
       return new SchemaStatement.Rename(target, ifExists, in.name());
@@ -47,11 +48,25 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
       tuning();
       return new SchemaStatement.Tune(target, ifExists);
     }
+    if (kind == Kind.INDEX && in.take("ATTACH", "PARTITION")) {
+      return new SchemaStatement.AttachIndex(target.name(), in.qualifiedName());
+    }
+    if (kind == Kind.TABLE && in.take("ATTACH", "PARTITION")) {
+      return new SchemaStatement.Attach(
+          target.name(), ifExists, in.qualifiedName(), Optional.of(PartitionClause.bound(in)));
+    }
+    if (kind == Kind.TABLE && in.take("DETACH", "PARTITION")) {
+      List<String> partition = in.qualifiedName();
+      List.of("CONCURRENTLY", "FINALIZE")
+          .forEach(word -> in.refuse(word, "leave it out, since no statement waits for DETACH"));
+      return new SchemaStatement.Attach(target.name(), ifExists, partition, Optional.empty());
+    }
     if (in.isAtEnd()) {
       throw in.unexpected();
     }
     return switch (kind) {
-      case TABLE -> new SchemaStatement.AlterTable(target.name(), ifExists, in.list(this::action));
+      case TABLE ->
+          new SchemaStatement.AlterTable(target.name(), ifExists, in.list(this::action), isOnly);
       case SEQUENCE -> {
         in.refuse("SET", UnsupportedFeatures.MANUAL);
         yield new SchemaStatement.AlterSequence(

@@ -11,16 +11,14 @@ record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
       in.expect("FROM");
     }
     boolean isInsert = verb.startsWith("INSERT");
-    if (!isInsert) {
-      in.take("ONLY");
-    }
+    boolean isOnly = !isInsert && in.take("ONLY");
     int at = in.offset();
     List<String> name = in.qualifiedName();
     if (!isInsert) {
       in.take("*");
     }
     Optional<String> alias = isInsert || in.is("SET") ? in.after("AS", in::name) : in.alias();
-    var target = new From.Table(at, name, new From.Alias(alias));
+    var target = new From.Table(at, name, new From.Alias(alias), isOnly);
     if (verb.startsWith("MERGE")) {
       if (with.stream().anyMatch(Query.Named::mayRecurse)) {
         throw new SqlError("42601", "WITH RECURSIVE is not supported for MERGE").at(at);

@@ -74,14 +74,29 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     boolean ifNotExists = ifNotExists();
     List<String> name = name(in, isTemporary);
     in.refuse("OF", "list the columns");
+    boolean isPartition = kind == Kind.TABLE && in.take("PARTITION", "OF");
+    List<String> parentName = isPartition ? in.qualifiedName() : List.of();
     boolean hasElements =
-        kind == Kind.TABLE
-            && in.is("(")
-            && !in.peek(2).is(",")
-            && !(in.peek(2).is(")") && !in.peek(1).is(")"));
+        isPartition
+            || (kind == Kind.TABLE
+                && in.is("(")
+                && !in.peek(2).is(",")
+                && !(in.peek(2).is(")") && !in.peek(1).is(")")));
     var elements =
         new ArrayList<TableElement>(
-            hasElements ? in.enclosedList(common.elements()::element) : List.of());
+            !hasElements || !in.is("(")
+                ? List.of()
+                : isPartition
+                    ? in.enclosed(() -> in.list(common.elements()::ofPartition))
+                    : in.enclosedList(common.elements()::element));
+    Optional<PartitionClause.Parent> parent =
+        isPartition
+            ? Optional.of(new PartitionClause.Parent(parentName, PartitionClause.bound(in)))
+            : Optional.empty();
+    Optional<PartitionClause.Key> key =
+        hasElements && in.take("PARTITION", "BY")
+            ? Optional.of(PartitionClause.key(in, this::key))
+            : Optional.empty();
     List<String> columns = hasElements ? List.of() : in.names();
     List<PlacementClause> placement = placement(elements);
     Optional<SchemaStatement.OnCommit> onCommit =
@@ -94,7 +109,8 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
         .map(PlacementClause.InTablespace::new)
         .ifPresent(placement::add);
     if (hasElements) {
-      return new SchemaStatement.CreateTable(name, ifNotExists, elements, placement, onCommit);
+      return new SchemaStatement.CreateTable(
+          name, ifNotExists, elements, placement, onCommit, key, parent);
     }
     in.expect("AS");
     in.refuse("EXECUTE", "write the query");
@@ -164,6 +180,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     boolean ifNotExists = ifNotExists();
     Optional<String> name = in.is("ON") && !ifNotExists ? Optional.empty() : Optional.of(in.name());
     in.expect("ON");
+    boolean isOnly = in.is("ONLY");
     List<String> table = common.table();
     String method = in.after("USING", in::name).orElse("btree");
     List<Statement.Term> keys = in.enclosed(() -> in.list(this::key));
@@ -186,7 +203,8 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
         method,
         keys,
         options,
-        in.after("WHERE", clauses::expression));
+        in.after("WHERE", clauses::expression),
+        isOnly);
   }
 
   /// Only a column and a call need no parentheses.

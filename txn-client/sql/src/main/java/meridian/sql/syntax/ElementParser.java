@@ -49,7 +49,20 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
 
   /// Reads a column from its type on.
   TableElement.Column column(String name) {
-    TypeName type = TypeName.parse(in);
+    return column(name, TypeName.parse(in));
+  }
+
+  /// Reads an element of a new partition. A column has only clauses, so its type here is void.
+  TableElement ofPartition() {
+    if (isAtConstraint()) {
+      return constraint();
+    }
+    String name = in.name();
+    in.take("WITH", "OPTIONS");
+    return column(name, TypeName.parse(new Tokens(Lexer.tokens(FunctionTypes.VOID))));
+  }
+
+  private TableElement.Column column(String name, TypeName type) {
     in.refuse("COMPRESSION", "leave it out");
     boolean hasCollation = false;
     Optional<Boolean> isNotNull = Optional.empty();

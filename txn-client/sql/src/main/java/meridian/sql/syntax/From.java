@@ -9,7 +9,13 @@ public sealed interface From {
   int at();
 
   /// A table, a view or a WITH query.
-  record Table(int at, List<String> name, Alias alias) implements From {}
+  ///
+  /// @param isOnly whether it leaves out the table's partitions
+  record Table(int at, List<String> name, Alias alias, boolean isOnly) implements From {
+    public Table(int at, List<String> name, Alias alias) {
+      this(at, name, alias, false);
+    }
+  }
 
   /// A subquery.
   record Derived(int at, Query query, boolean isLateral, Alias alias) implements From {}

@@ -68,14 +68,15 @@ record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
               : List.of(expressions.operand());
       return new From.Functions(at, calls, in.take("WITH", "ORDINALITY"), alias());
     }
-    return new From.Table(at, tableName(in), alias());
+    boolean isOnly = in.is("ONLY");
+    return new From.Table(at, tableName(in), alias(), isOnly);
   }
 
   static List<String> tableName(Tokens in) {
     boolean isOnly = in.take("ONLY");
     List<String> name = in.qualifiedName();
     if (!isOnly) {
-      in.take("*"); // It includes the tables that inherit, of which there are none.
+      in.take("*"); // It includes the partitions, which is the default.
     }
     return name;
   }

@@ -32,7 +32,12 @@ record SchemaParser(Tokens in, QueryParser queries) {
       case "TRUNCATE" -> {
         in.take("TABLE");
         yield new SchemaStatement.Truncate(
-            in.list(this::table),
+            in.list(
+                () -> {
+                  boolean isOnly = in.is("ONLY");
+                  return new From.Table(
+                      in.offset(), table(), new From.Alias(Optional.empty()), isOnly);
+                }),
             in.takeAny("RESTART IDENTITY", "CONTINUE IDENTITY").startsWith("RESTART"),
             cascades());
       }
@@ -49,7 +54,7 @@ record SchemaParser(Tokens in, QueryParser queries) {
     return new ElementParser(in, queries.expressions());
   }
 
-  /// Reads a table's name. No table inherits, so ONLY and `*` make no difference.
+  /// Reads a table's name. It skips ONLY and `*`.
   List<String> table() {
     List<String> name = FromParser.tableName(in);
     in.take("*");

@@ -61,7 +61,9 @@ public sealed interface SchemaStatement extends Statement {
       boolean ifNotExists,
       List<TableElement> elements,
       List<PlacementClause> placement,
-      Optional<OnCommit> onCommit)
+      Optional<OnCommit> onCommit,
+      Optional<PartitionClause.Key> key,
+      Optional<PartitionClause.Parent> parent)
       implements SchemaStatement {}
 
   /// CREATE TABLE AS, SELECT INTO, or CREATE MATERIALIZED VIEW.
@@ -94,7 +96,8 @@ public sealed interface SchemaStatement extends Statement {
       String method,
       List<Statement.Term> keys,
       TableElement.IndexOptions options,
-      Optional<String> predicate)
+      Optional<String> predicate,
+      boolean isOnly)
       implements SchemaStatement {}
 
   /// CREATE SEQUENCE.
@@ -152,8 +155,19 @@ public sealed interface SchemaStatement extends Statement {
       implements SchemaStatement {}
 
   /// ALTER TABLE with a list of actions.
-  record AlterTable(List<String> name, boolean ifExists, List<TableAction> actions)
+  record AlterTable(List<String> name, boolean ifExists, List<TableAction> actions, boolean isOnly)
       implements SchemaStatement {}
+
+  /// ATTACH PARTITION of a table, or without a bound, DETACH PARTITION.
+  record Attach(
+      List<String> parent,
+      boolean ifExists,
+      List<String> partition,
+      Optional<PartitionClause.Bound> bound)
+      implements SchemaStatement {}
+
+  /// ATTACH PARTITION of an index.
+  record AttachIndex(List<String> parent, List<String> partition) implements SchemaStatement {}
 
   /// A change of an object's owner or storage parameters, which only requires that it exists.
   record Tune(Target target, boolean ifExists) implements SchemaStatement {}
@@ -173,7 +187,7 @@ public sealed interface SchemaStatement extends Statement {
       implements SchemaStatement {}
 
   /// TRUNCATE.
-  record Truncate(List<List<String>> tables, boolean restartsIdentity, boolean cascades)
+  record Truncate(List<From.Table> tables, boolean restartsIdentity, boolean cascades)
       implements SchemaStatement {}
 
   /// COMMENT ON, whose text is empty for NULL.

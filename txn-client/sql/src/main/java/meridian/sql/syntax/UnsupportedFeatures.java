@@ -34,10 +34,7 @@ final class UnsupportedFeatures {
   }
 
   static void checkTableClause(Tokens in) {
-    for (String clause :
-        List.of("PARTITION BY", "PARTITION OF", "ATTACH PARTITION", "DETACH PARTITION")) {
-      in.refuse(clause, "tables are sharded automatically");
-    }
+
     for (String clause :
         List.of(
             "INHERITS",

@@ -55,6 +55,7 @@ class ChangeJudgeTest {
         "changes",
         "constraints",
         "keys",
+        "partitions",
         "session",
         "subscripts",
         "temporary",

@@ -42,6 +42,7 @@ class DumpJudgeTest {
           "select seqrelid::regclass, seqtypid, seqstart, seqincrement, seqmin, seqmax, seqcycle from pg_sequence",
           "select pg_get_functiondef(p.oid) from pg_proc p join pg_namespace n on n.oid = pronamespace where prokind = 'p' and "
               + OF_USER,
+          "select inhrelid::regclass, inhparent::regclass, pg_get_expr(relpartbound, oid) from pg_inherits join pg_class on oid = inhrelid",
           "select tgname, tgtype, tgenabled from pg_trigger where not tgisinternal");
 
   private static final List<String> WRITTEN =
@@ -69,6 +70,15 @@ class DumpJudgeTest {
           "insert into nested values (1, ('ok', 1.25), '{\"(sad,)\"}')",
           "create procedure noted(n int, out m int) security definer set search_path = app, \"B b\" language sql as 'select n'",
           "comment on procedure noted is 'a procedure'",
+          "create table below(b text, a int not null)",
+          "create table tree(a int primary key references twice, b text) partition by range (a)",
+          "create index on tree (lower(b))",
+          "create table app.branch partition of tree default partition by hash (a)",
+          "create table leaf partition of app.branch for values with (modulus 1, remainder 0)",
+          "alter table tree attach partition below for values from (-5) to (5)",
+          "alter table tree add check (b <> '') not valid",
+          "insert into twice values (1), (7)",
+          "insert into tree values (1, 'a'), (7, 'b')",
           "create table nothing()",
           "insert into nothing default values",
           "create function rows_of(low int) returns table(s int, m app.mood[]) stable language sql"
@@ -78,6 +88,8 @@ class DumpJudgeTest {
           "create materialized view m as select a from v",
           "create materialized view later as select a from m with no data",
           "create function noop() returns trigger language plpgsql as 'begin return null; end'",
+          "create trigger each after insert on tree for each row execute function noop()",
+          "alter table leaf disable trigger each",
           "create trigger once after update on app.\"T t\" for each row execute function noop()");
 
   @Test

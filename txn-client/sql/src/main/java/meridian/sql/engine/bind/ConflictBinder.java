@@ -90,6 +90,11 @@ record ConflictBinder(Target target, Scope scope) {
                     index.isFilled()
                         && table.definition().shownKind(index) != IndexDefinition.Kind.PLAIN)
             .toList();
+    if (written.keys().isEmpty()
+        && table.definition().isPartitioned()
+        && table.definition().deferrableKeys().isEmpty()) {
+      return List.of(); // Each partition has indexes of its own too.
+    }
     if (written.keys().isEmpty()) {
       return unique.stream().map(IndexDefinition::number).toList();
     }

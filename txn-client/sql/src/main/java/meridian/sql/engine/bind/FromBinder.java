@@ -125,7 +125,7 @@ record FromBinder(Binder binder, Scope scope) {
             IntStream.range(0, columns.size()).boxed().toList(),
             Access.all(primary));
     return stored(
-        scan,
+        Target.only(scan, written),
         written,
         table.schema(),
         table.rowType(),

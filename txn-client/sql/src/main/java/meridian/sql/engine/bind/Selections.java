@@ -137,6 +137,20 @@ record Selections(ScalarBinder scalars) {
                 scalars
                     .binder()
                     .catalog
+                    .partitionOid(row.type())
+                    .<Scalar>map(function -> new Call(function, OID, row)))
+        .or(() -> ownOid(source, name));
+  }
+
+  private Optional<Scalar> ownOid(Source source, String name) {
+    return source
+        .wholeRow()
+        .filter(_ -> name.equals("tableoid"))
+        .flatMap(
+            row ->
+                scalars
+                    .binder()
+                    .catalog
                     .tableOid(row.type())
                     .map(
                         oid ->

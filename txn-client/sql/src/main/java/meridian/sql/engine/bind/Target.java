@@ -30,7 +30,11 @@ import meridian.sql.syntax.Statement;
 ///
 /// @param view present if the statement names that instead, and so sees only its rows and columns
 record Target(
-    Binder binder, ChangeableTable table, List<String> name, Optional<ChangeableView> view) {
+    Binder binder,
+    ChangeableTable table,
+    List<String> name,
+    Optional<ChangeableView> view,
+    From.Table written) {
   private static final int COPIES_MAX = 4_096;
   private static final int STEPS_MAX = 32;
 
@@ -41,7 +45,11 @@ record Target(
     if (view.isPresent()) {
       ChangeableView through = ChangeableView.of(binder, view.get());
       return new Target(
-          binder, through.table(), nameOf(written, view.get().schema()), Optional.of(through));
+          binder,
+          through.table(),
+          nameOf(written, view.get().schema()),
+          Optional.of(through),
+          written);
     }
     Table table =
         binder
@@ -59,7 +67,8 @@ record Target(
       binder.failLater(
           SqlState.WRONG_OBJECT_TYPE.error("cannot change materialized view \"%s\"", name));
     }
-    return new Target(binder, changeable, nameOf(written, table.schema()), Optional.empty());
+    return new Target(
+        binder, changeable, nameOf(written, table.schema()), Optional.empty(), written);
   }
 
   private static List<String> nameOf(From.Table written, String schema) {
@@ -114,8 +123,17 @@ record Target(
                 IntStream.range(0, row.size()).boxed().toList(), List.of(ChangeableTable.VERSION)),
             Access.all(table.indexes().getFirst()));
     return view.isEmpty()
-        ? scan
+        ? only(scan, written)
         : new Relation.Filter(scan, view.get().over(row, view.get().condition()));
+  }
+
+  /// Applies ONLY. A partitioned table has no rows of its own.
+  static Relation only(Relation.Scan scan, From.Table written) {
+    return written.isOnly()
+            && scan.table() instanceof ChangeableTable table
+            && table.description().definition().isPartitioned()
+        ? new Relation.Filter(scan, Scalar.Constant.FALSE)
+        : scan;
   }
 
   private int named(Expr.Name column) {

@@ -31,6 +31,11 @@ public interface Catalog {
     return Optional.empty();
   }
 
+  /// Returns the function that gives `tableoid` for a whole row, if that is of a partitioned table.
+  default Optional<Overload> partitionOid(Type<?> rowType) {
+    return Optional.empty();
+  }
+
   /// Returns the user's functions that have this name.
   List<Overload> functions(List<String> name);
 

@@ -176,7 +176,7 @@ final class AfterEvents {
   private void cascade(Cascade cascade) {
     ForeignKey key = cascade.doubt().key();
     Storage storage = context.storage().forAction();
-    var changes = new TableChanges(key.child(), storage, context, this);
+    var changes = RowChanges.of(key.child(), storage, context, this);
     boolean deletes = cascade.action() == Action.CASCADE && cascade.parent().isEmpty();
     Event event = deletes ? Event.DELETE : Event.UPDATE;
     List<Integer> positions = assigned(cascade);
@@ -215,7 +215,7 @@ final class AfterEvents {
   }
 
   /// Returns the values of a child that no longer references the old key of its parent.
-  private @Nullable Object[] detached(StoredRow child, Cascade cascade, TableChanges changes) {
+  private @Nullable Object[] detached(StoredRow child, Cascade cascade, RowChanges changes) {
     ForeignKey key = cascade.doubt().key();
     List<@Nullable Object> values =
         cascade.action() == Action.CASCADE
@@ -228,7 +228,7 @@ final class AfterEvents {
       row[position] =
           switch (cascade.action()) {
             case CASCADE -> values.get(i);
-            case SET_DEFAULT -> changes.writer.defaultOf(position);
+            case SET_DEFAULT -> changes.defaultOf(position);
             default -> null;
           };
       key.child()

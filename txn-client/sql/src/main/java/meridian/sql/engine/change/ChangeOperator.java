@@ -90,7 +90,7 @@ final class ChangeOperator {
     private final Frame frame;
     private final AfterEvents after;
     private final Consumer<@Nullable Object[]> returned;
-    private final TableChanges changes;
+    private final RowChanges changes;
     private final Batches rows;
     private long count;
     private long number;
@@ -115,7 +115,7 @@ final class ChangeOperator {
       this.frame = frame;
       this.after = after;
       this.returned = returned;
-      this.changes = new TableChanges(table, context.storage(), context, after);
+      this.changes = RowChanges.of(table, context.storage(), context, after);
       events.forEach(changes::begin);
       if (isKeyed && !table.isTemporary()) {
         context.storage().expectKeyedWrite();
@@ -219,13 +219,13 @@ final class ChangeOperator {
   }
 
   /// Returns the row for RETURNING, if one was changed.
-  private Optional<StoredRow> apply(Step step, TableChanges changes, Frame frame) {
+  private Optional<StoredRow> apply(Step step, RowChanges changes, Frame frame) {
     @Nullable Object[] values = step.proposal().values();
     if (step.action().event() == Event.INSERT) {
       return changes.prepareInsert(values).flatMap(row -> insert(row, changes, frame));
     }
     StoredRow old = step.proposal().old().orElseThrow();
-    if (changes.writer.changerOf(old) == Storage.Changer.THIS_COMMAND) {
+    if (changes.changerOf(old) == Storage.Changer.THIS_COMMAND) {
       // A join can find a row several times. Only its first match counts.
       if (change.command().equals("MERGE")) {
         throw secondTime("MERGE");
@@ -237,9 +237,9 @@ final class ChangeOperator {
         : changes.delete(changes.unchanged(old));
   }
 
-  private Optional<StoredRow> insert(@Nullable Object[] row, TableChanges changes, Frame frame) {
+  private Optional<StoredRow> insert(@Nullable Object[] row, RowChanges changes, Frame frame) {
     Optional<StoredRow> existing =
-        change.conflict().flatMap(conflict -> changes.writer.conflicting(row, conflict.indexes()));
+        change.conflict().flatMap(conflict -> changes.conflicting(row, conflict.indexes()));
     if (existing.isEmpty()) {
       return Optional.of(changes.insert(row));
     }
@@ -247,16 +247,17 @@ final class ChangeOperator {
       return Optional.empty();
     }
     StoredRow old = existing.get();
-    if (changes.writer.changerOf(old) != Storage.Changer.NOBODY) {
+    if (changes.changerOf(old) != Storage.Changer.NOBODY) {
       throw secondTime("ON CONFLICT DO UPDATE");
     }
-    changes.writer.lock(old);
+    changes.lock(old);
     Change.Action action = upsert.get().action();
     return upsertValues.orElseThrow().run(old.values(), width(), row, 0, frame).stream()
         .findFirst()
         .flatMap(
             values ->
-                changes.update(old, assigned(old.values(), action, values), action.positions()));
+                changes.updateInPlace(
+                    old, assigned(old.values(), action, values), action.positions()));
   }
 
   private int width() {

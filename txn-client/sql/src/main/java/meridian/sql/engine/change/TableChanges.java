@@ -1,5 +1,6 @@
 package meridian.sql.engine.change;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -9,10 +10,12 @@ import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.ForeignKey;
 import meridian.sql.engine.table.KeyDoubt;
 import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.PartitionedRows;
 import meridian.sql.engine.table.RowWriter;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.table.StoredRow;
+import meridian.sql.engine.tree.Partitions;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.Field;
@@ -20,9 +23,8 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.TriggerSource.Event;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the rows of one table for one command. It fires the BEFORE triggers, and queues what
-/// follows each change.
-final class TableChanges {
+/// Changes the rows of a table that stores them itself.
+final class TableChanges implements RowChanges {
   /// PostgreSQL's foreign keys are triggers, which take their turns under this name.
   private static final String CONSTRAINT_TRIGGERS = "RI_ConstraintTrigger";
 
@@ -33,7 +35,16 @@ final class TableChanges {
   private final List<ForeignKey> toParents;
   private final List<ConstraintDefinition> doubtedKeys;
   private final int visibleColumns;
-  private @Nullable List<ForeignKey> fromChildren;
+  private @Nullable List<Reference> fromChildren;
+
+  /// A foreign key to the table, or to a partitioned table above it.
+  private record Reference(ForeignKey key, Optional<Partitions.Relative> ancestor) {
+    StoredRow convert(StoredRow row) {
+      return ancestor
+          .map(one -> new StoredRow(row.suffix(), row.bytes(), one.convert(row.values())))
+          .orElse(row);
+    }
+  }
 
   TableChanges(KeyValueTable table, Storage storage, StorageContext context, AfterEvents after) {
     this.writer = new RowWriter(table, storage, context);
@@ -43,17 +54,40 @@ final class TableChanges {
     this.toParents = ForeignKey.of(table, context.catalog());
     this.doubtedKeys = KeyDoubt.constraintsOf(table.description().definition());
     this.visibleColumns = table.columns().size();
-    if (!triggers.isEmpty()) {
+    if (!triggers.isEmpty()
+        || table.description().partitions().isPresent()
+        || toParents.stream().anyMatch(ForeignKey::involvesPartitions)) {
       storage.useCatalog(context.catalog().stored().database());
     }
   }
 
-  boolean hasBeforeTriggers() {
+  @Override
+  public Optional<StoredRow> conflicting(@Nullable Object[] complete, List<Integer> indexes) {
+    return writer.conflicting(complete, indexes);
+  }
+
+  @Override
+  public void lock(StoredRow row) {
+    writer.lock(row);
+  }
+
+  @Override
+  public Storage.Changer changerOf(StoredRow row) {
+    return writer.changerOf(row);
+  }
+
+  @Override
+  public @Nullable Object defaultOf(int position) {
+    return writer.defaultOf(position);
+  }
+
+  @Override
+  public boolean hasBeforeTriggers() {
     return triggers.stream().anyMatch(one -> one.isBefore() && one.isForEachRow());
   }
 
-  /// Fires the BEFORE triggers of the statement, unless it has fired them for this table.
-  void begin(Event event, List<Integer> assigned) {
+  @Override
+  public void begin(Event event, List<Integer> assigned) {
     if (after.isFirst(writer.table(), event)) {
       matching(true, false, event, assigned).stream()
           .filter(trigger -> isEnabled(trigger, null, null))
@@ -61,15 +95,15 @@ final class TableChanges {
     }
   }
 
-  /// Queues the AFTER triggers of the statement, in place of any that are still waiting.
-  void end(Event event, List<Integer> assigned) {
+  @Override
+  public void end(Event event, List<Integer> assigned) {
     matching(false, false, event, assigned).stream()
         .filter(trigger -> isEnabled(trigger, null, null))
         .forEach(trigger -> after.addLast(new AfterEvents.OfStatement(trigger, event)));
   }
 
-  /// Reads the keys that the constraints of some new versions of rows will need.
-  void readAhead(List<RowWriter.Proposal> proposals, RowWriter.Expectation expectation) {
+  @Override
+  public void readAhead(List<RowWriter.Proposal> proposals, RowWriter.Expectation expectation) {
     DeferredChecks deferred = context.storage().deferred();
     List<ForeignKey.Doubt> checks =
         toParents.stream()
@@ -82,25 +116,35 @@ final class TableChanges {
     writer.readAhead(proposals, expectation, checks);
   }
 
-  /// Returns the complete row to insert, unless a trigger skips it.
-  Optional<@Nullable Object[]> prepareInsert(@Nullable Object[] values) {
+  @Override
+  public Optional<@Nullable Object[]> prepareInsert(@Nullable Object[] values) {
     return beforeRow(Event.INSERT, List.of(), null, values).map(writer::complete);
   }
 
-  StoredRow insert(@Nullable Object[] complete) {
+  @Override
+  public StoredRow insert(@Nullable Object[] complete) {
     StoredRow row = writer.insert(complete);
-    afterRow(Event.INSERT, List.of(), Optional.empty(), Optional.of(row));
+    afterRow(Event.INSERT, List.of(), Optional.empty(), Optional.of(row), List.of());
     return row;
   }
 
-  /// Returns the new row, unless a trigger skips the change.
-  Optional<StoredRow> update(StoredRow old, @Nullable Object[] values, List<Integer> assigned) {
+  @Override
+  public Optional<StoredRow> update(
+      StoredRow old, @Nullable Object[] values, List<Integer> assigned) {
+    return prepareUpdate(old, values, assigned).map(row -> finishUpdate(old, row, assigned));
+  }
+
+  /// Returns the new values after the BEFORE triggers, unless one skips the change.
+  Optional<@Nullable Object[]> prepareUpdate(
+      StoredRow old, @Nullable Object[] values, List<Integer> assigned) {
     writer.lock(old);
-    Optional<StoredRow> row =
-        beforeRow(Event.UPDATE, assigned, old.values(), withOnUpdate(old, values, assigned))
-            .map(writer::complete)
-            .map(complete -> writer.update(unchanged(old), complete));
-    row.ifPresent(_ -> afterRow(Event.UPDATE, assigned, Optional.of(old), row));
+    return beforeRow(Event.UPDATE, assigned, old.values(), withOnUpdate(old, values, assigned));
+  }
+
+  StoredRow finishUpdate(StoredRow old, @Nullable Object[] values, List<Integer> assigned) {
+    @Nullable Object[] complete = writer.complete(values);
+    StoredRow row = writer.update(unchanged(old), complete);
+    afterRow(Event.UPDATE, assigned, Optional.of(old), Optional.of(row), fromChildren());
     return row;
   }
 
@@ -129,19 +173,53 @@ final class TableChanges {
         : Objects.equals(old, value);
   }
 
-  /// Returns the old row, unless a trigger skips the change.
-  Optional<StoredRow> delete(StoredRow old) {
+  @Override
+  public Optional<StoredRow> delete(StoredRow old) {
+    return delete(old, fromChildren());
+  }
+
+  /// Deletes a row that an update of a partitioned table moves, and returns whether no trigger has
+  /// kept it.
+  boolean moveOut(StoredRow old, KeyValueTable updated) {
+    List<Long> between =
+        writer.table().description().partitions().orElseThrow().ancestors().stream()
+            .map(Partitions.Relative::number)
+            .takeWhile(number -> number != updated.number())
+            .toList();
+    if (fromChildren().stream()
+        .anyMatch(one -> between.contains(one.key().definition().parent()))) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot move tuple across partitions when a non-root ancestor of the source partition is directly referenced in a foreign key");
+    }
+    return delete(old, fromChildren().stream().filter(one -> one.ancestor().isEmpty()).toList())
+        .isPresent();
+  }
+
+  /// Queues what follows the change of a row for the foreign keys that reference it.
+  void queueForChildren(StoredRow old, Optional<StoredRow> row) {
+    fromChildren().forEach(one -> queue(one, old, row));
+  }
+
+  private void queue(Reference reference, StoredRow old, Optional<StoredRow> row) {
+    Optional<StoredRow> now = row.map(reference::convert);
+    reference
+        .key()
+        .afterParentChange(reference.convert(old), now)
+        .ifPresent(doubt -> after.addOfParent(doubt, now));
+  }
+
+  private Optional<StoredRow> delete(StoredRow old, List<Reference> references) {
     writer.lock(old);
     if (beforeRow(Event.DELETE, List.of(), old.values(), old.values()).isEmpty()) {
       return Optional.empty();
     }
     writer.delete(unchanged(old));
-    afterRow(Event.DELETE, List.of(), Optional.of(old), Optional.empty());
+    afterRow(Event.DELETE, List.of(), Optional.of(old), Optional.empty(), references);
     return Optional.of(old);
   }
 
-  /// Writing a row that was read before a trigger changed it would undo that change.
-  StoredRow unchanged(StoredRow row) {
+  @Override
+  public StoredRow unchanged(StoredRow row) {
     if (writer.changerOf(row) != Storage.Changer.NOBODY) {
       throw SqlState.TRIGGERED_DATA_CHANGE_VIOLATION.error(
           "a row of %s was already changed by a trigger or a function of the same statement: use an AFTER trigger to change other rows",
@@ -174,7 +252,11 @@ final class TableChanges {
   }
 
   private void afterRow(
-      Event event, List<Integer> assigned, Optional<StoredRow> old, Optional<StoredRow> row) {
+      Event event,
+      List<Integer> assigned,
+      Optional<StoredRow> old,
+      Optional<StoredRow> row,
+      List<Reference> references) {
     @Nullable Object @Nullable [] before = old.isPresent() ? old.get().values() : null;
     @Nullable Object @Nullable [] now = row.isPresent() ? row.get().values() : null;
     List<Trigger> fired = matching(false, true, event, assigned);
@@ -184,10 +266,8 @@ final class TableChanges {
         first++) {
       queue(fired.get(first), event, before, now);
     }
-    if (old.isPresent()) {
-      for (ForeignKey key : fromChildren()) {
-        key.afterParentChange(old.get(), row).ifPresent(doubt -> after.addOfParent(doubt, row));
-      }
+    for (Reference reference : references) {
+      queue(reference, old.orElseThrow(), row);
     }
     if (row.isPresent()) {
       for (ConstraintDefinition key : doubtedKeys) {
@@ -214,9 +294,17 @@ final class TableChanges {
     }
   }
 
-  private List<ForeignKey> fromChildren() {
+  private List<Reference> fromChildren() {
     if (fromChildren == null) {
-      fromChildren = ForeignKey.to(writer.table(), context.catalog());
+      var all = new ArrayList<Reference>();
+      ForeignKey.to(writer.table(), context.catalog())
+          .forEach(key -> all.add(new Reference(key, Optional.empty())));
+      for (Partitions.Relative ancestor :
+          writer.table().description().partitions().map(Partitions::ancestors).orElse(List.of())) {
+        ForeignKey.to(PartitionedRows.tableOf(ancestor), context.catalog())
+            .forEach(key -> all.add(new Reference(key, Optional.of(ancestor))));
+      }
+      fromChildren = all;
     }
     return fromChildren;
   }

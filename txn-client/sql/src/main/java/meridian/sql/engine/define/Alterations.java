@@ -2,6 +2,7 @@ package meridian.sql.engine.define;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
@@ -69,6 +70,7 @@ record Alterations(Draft draft) {
     }
     long table = draft.lookup().table(statement.name()).number();
     draft.requireSettled(draft.table(table), "ALTER TABLE");
+    draft.leavesPartitions = statement.isOnly();
     var added = new ArrayList<TableAction>();
     for (Pass pass : Pass.values()) {
       List<TableAction> actions =
@@ -76,12 +78,27 @@ record Alterations(Draft draft) {
               .filter(action -> pass(action) == pass)
               .toList();
       for (TableAction action : actions) {
+        Map<Long, TableAction> below = new PartitionActions(draft).of(draft.table(table), action);
         apply(table, action, added);
+        below.forEach(
+            (partition, same) -> apply(partition, inherited(same, table), new ArrayList<>()));
       }
       if (pass == Pass.TYPE && !actions.isEmpty()) {
-        new TypeChanges(draft).recheck(table);
+        draft
+            .tree()
+            .family(draft.table(table))
+            .forEach(one -> new TypeChanges(draft).recheck(one.number()));
       }
     }
+  }
+
+  /// A partition's new column has the default that the parent's has got, such as that of a serial.
+  private TableAction inherited(TableAction action, long parent) {
+    TableDefinition table = draft.table(parent);
+    return action instanceof AddColumn(var column, _)
+        ? new AddColumn(
+            TableTemplate.ofParent(draft, table).column(Lookup.column(table, column.name())), false)
+        : action;
   }
 
   private static Pass pass(TableAction action) {

@@ -34,6 +34,7 @@ record Completion(Draft draft) {
   SchemaChange change(String command) {
     Optional<InPlace> inPlace = Optional.empty();
     if (!draft.stored().equals(draft.before.stored()) || !draft.copies.isEmpty()) {
+      new Inheritance(draft).complete();
       Set<String> referenced =
           draft.stored().all(TableDefinition.class).stream()
               .flatMap(table -> table.constraints(ForeignKey.class).stream())
@@ -104,7 +105,8 @@ record Completion(Draft draft) {
     var change = new InPlace(draft.stored(), Map.copyOf(draft.columnWork));
     Catalog stored = draft.before.stored();
     boolean isPossible =
-        draft.work.stream().noneMatch(RowWork.CheckDomain.class::isInstance)
+        draft.rechecked.isEmpty()
+            && draft.work.stream().noneMatch(RowWork.CheckDomain.class::isInstance)
             && draft.copies.entrySet().stream()
                 .allMatch(
                     copy ->
@@ -162,6 +164,13 @@ record Completion(Draft draft) {
           numbers.put(from, to);
           draft.work.add(new RowWork.Copy(from, to, withAddedValues(from, to, values)));
         });
+    for (Part part : draft.rechecked) {
+      if (part instanceof Part.Constraint key) {
+        parents.add(key);
+      } else if (!numbers.containsKey(part.owner())) {
+        draft.work.add(new RowWork.CheckRows(part.owner()));
+      }
+    }
     for (Part.Constraint key : parents) {
       TableDefinition table = draft.table(numbers.getOrDefault(key.owner(), key.owner()));
       draft.work.add(

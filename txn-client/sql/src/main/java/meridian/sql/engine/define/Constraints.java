@@ -295,6 +295,13 @@ record Constraints(Draft draft) {
     draft.naming().requireFreeConstraint(table, name);
     TableDefinition parent = draft.lookup().table(written.parent());
     checkPersistence(table, parent);
+    if (table.isPartitioned()
+        && (draft.leavesPartitions
+            || (written.isNotValid() && draft.before.stored().table(table.number()).isPresent()))) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "cannot use ONLY or NOT VALID for a foreign key on partitioned table \"%s\"",
+          table.name());
+    }
     List<Integer> places = Lookup.places(table, written.columns());
     List<Integer> parentPlaces =
         written.parentColumns().isEmpty()
@@ -345,6 +352,17 @@ record Constraints(Draft draft) {
     draft.edit(table.number(), old -> old.plus(key));
   }
 
+  /// The partitions get an index of the same statement only at its end.
+  private boolean isUsable(TableDefinition table, IndexDefinition index) {
+    return draft
+            .before
+            .stored()
+            .table(table.number())
+            .flatMap(old -> old.index(index.number()))
+            .isEmpty()
+        || draft.tree().isComplete(table, index);
+  }
+
   private static SqlError deferrableParent(TableDefinition parent) {
     return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
         "cannot use a deferrable key for referenced table \"%s\"", parent.name());
@@ -372,7 +390,8 @@ record Constraints(Draft draft) {
                     one.kind() != IndexDefinition.Kind.PLAIN
                         && one.computed().isEmpty()
                         && one.isFilled()
-                        && !SchemaChangeGuards.isGuard(one.name()))
+                        && !SchemaChangeGuards.isGuard(one.name())
+                        && isUsable(parent, one))
             .filter(
                 one ->
                     one.places().size() == places.size()
@@ -383,7 +402,10 @@ record Constraints(Draft draft) {
                 () ->
                     parent
                             .keyOn(places)
-                            .filter(key -> key.places().size() == places.size())
+                            .filter(
+                                key ->
+                                    key.places().size() == places.size()
+                                        && key.timing().isDeferrable())
                             .isPresent()
                         ? deferrableParent(parent)
                         : SqlState.INVALID_FOREIGN_KEY.error(

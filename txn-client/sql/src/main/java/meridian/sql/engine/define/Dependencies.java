@@ -2,6 +2,7 @@ package meridian.sql.engine.define;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
@@ -15,6 +16,7 @@ import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
@@ -44,7 +46,7 @@ record Dependencies(BoundCatalog catalog) {
   }
 
   List<Part> belongings(Part part) {
-    var found = new ArrayList<Part>();
+    var found = new ArrayList<>(inPartitions(part));
     if (!(stored().definitions().get(part.owner()) instanceof TableDefinition table)) {
       return found;
     }
@@ -84,6 +86,39 @@ record Dependencies(BoundCatalog catalog) {
       case Part.Default _ -> {}
     }
     return found;
+  }
+
+  /// Returns the partitions of a table, or their copies of one of its parts or triggers.
+  private List<Part> inPartitions(Part part) {
+    var tree = new PartitionTree(stored());
+    if (stored().definitions().get(part.owner()) instanceof Definition.Trigger trigger) {
+      return tree.children(tableOf(catalog.names(), trigger)).stream()
+          .flatMap(child -> tree.copyOf(trigger, child).stream())
+          .map(this::whole)
+          .toList();
+    }
+    return stored().table(part.owner()).stream()
+        .flatMap(
+            table ->
+                tree.children(table).stream().flatMap(child -> copyOf(table, part, child).stream()))
+        .toList();
+  }
+
+  private Optional<Part> copyOf(TableDefinition table, Part part, TableDefinition child) {
+    long number = child.number();
+    return switch (part) {
+      case Part.Whole _ -> Optional.of(whole(child));
+      case Part.Column(_, int place) ->
+          Lookup.findColumn(child, table.columnAt(place).name())
+              .map(column -> new Part.Column(number, column.place()));
+      case Part.Constraint(_, String name) ->
+          PartitionTree.copyOf(table, table.constraint(name).orElseThrow(), child)
+              .map(copy -> new Part.Constraint(number, copy.name()));
+      case Part.Index(_, int index) ->
+          PartitionTree.copyOf(table, table.index(index).orElseThrow(), child)
+              .map(copy -> new Part.Index(number, copy.number()));
+      case Part.Default _ -> Optional.empty();
+    };
   }
 
   static boolean reads(ConstraintDefinition constraint, ColumnDefinition column) {
@@ -166,6 +201,14 @@ record Dependencies(BoundCatalog catalog) {
       TableDefinition table, Definition used, Predicate<String> names) {
     long number = table.number();
     Stream.Builder<Part> found = Stream.builder();
+    List<Long> ancestors =
+        used instanceof TableDefinition partition
+            ? new PartitionTree(stored())
+                .ancestors(partition).stream().map(TableDefinition::number).toList()
+            : List.of();
+    if (table.partitioning().terms().stream().anyMatch(names)) {
+      found.add(whole(table));
+    }
     for (ColumnDefinition column : table.columns()) {
       if (hasType(column, used)
           || (column.filling() instanceof Filling.Generated(String sql) && names.test(sql))) {
@@ -176,7 +219,8 @@ record Dependencies(BoundCatalog catalog) {
     }
     for (ConstraintDefinition one : table.constraints()) {
       if ((one instanceof ConstraintDefinition.Check check && names.test(check.expression()))
-          || (one instanceof ForeignKey key && key.parent() == used.number())) {
+          || (one instanceof ForeignKey key
+              && (key.parent() == used.number() || ancestors.contains(key.parent())))) {
         found.add(new Part.Constraint(number, one.name()));
       }
     }
@@ -213,6 +257,9 @@ record Dependencies(BoundCatalog catalog) {
     TableDefinition table = table(part);
     String name = table.columnAt(part.place()).name();
     var found = new ArrayList<Part>();
+    if (table.partitioning().terms().stream().anyMatch(sql -> StoredTexts.reads(sql, name))) {
+      found.add(whole(table));
+    }
     for (ColumnDefinition other : table.visibleColumns()) {
       if (other.filling() instanceof Filling.Generated(String sql)
           && StoredTexts.reads(sql, name)) {

@@ -2,9 +2,11 @@ package meridian.sql.engine.define;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -12,6 +14,7 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Temporary;
@@ -59,6 +62,13 @@ final class Draft {
   /// The column that a new table names as that which places its rows.
   Optional<String> placingColumn = Optional.empty();
 
+  /// Whether the statement says ONLY, so that partitions do not get its indexes.
+  boolean leavesPartitions;
+
+  /// The partitions whose rows, and the foreign keys whose parents, a change of partitions has put
+  /// in doubt.
+  final Set<Part> rechecked = new LinkedHashSet<>();
+
   private BoundCatalog catalog;
 
   Draft(BoundCatalog before, Context context, SchemaChange.Sizes sizes) {
@@ -78,6 +88,10 @@ final class Draft {
 
   Names names() {
     return catalog.names();
+  }
+
+  PartitionTree tree() {
+    return new PartitionTree(stored());
   }
 
   Lookup lookup() {
@@ -170,7 +184,9 @@ final class Draft {
   /// As PostgreSQL does, refuses to change a table whose rows have deferred checks.
   void requireSettled(TableDefinition table, String command) {
     if (context instanceof Execution running
-        && running.storage().deferred().isPendingFor(table.number())) {
+        && tree().family(table).stream()
+            .map(TableDefinition::number)
+            .anyMatch(running.storage().deferred()::isPendingFor)) {
       throw SqlState.OBJECT_IN_USE
           .error(
               "cannot %s \"%s\" because it has pending trigger events",

@@ -44,13 +44,22 @@ record Drops(Draft draft) {
     boolean isOwned =
         switch (draft.stored().definitions().get(part.owner())) {
           case Definition.Sequence sequence -> sequence.isOfColumn();
+          case Definition.Trigger trigger ->
+              draft
+                  .tree()
+                  .original(Dependencies.tableOf(draft.names(), trigger), trigger)
+                  .isPresent();
           case TableDefinition table when part instanceof Part.Index(_, int index) ->
-              table.index(index).orElseThrow().isOfConstraint();
+              table
+                  .index(index)
+                  .filter(
+                      one -> one.isOfConstraint() || draft.tree().original(table, one).isPresent())
+                  .isPresent();
           case null, default -> false;
         };
     if (isOwned) {
       throw SqlState.DEPENDENT_OBJECTS_STILL_EXIST.error(
-          "cannot drop %s because a constraint or an identity column requires it",
+          "cannot drop %s because a constraint, an identity column or a partitioned table requires it",
           describe(draft.catalog(), part));
     }
   }

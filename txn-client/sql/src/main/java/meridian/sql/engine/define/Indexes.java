@@ -48,6 +48,11 @@ record Indexes(Draft draft) {
           "cannot create index on relation \"%s\"", entry.name().name());
     }
     draft.requireSettled(table, "CREATE INDEX");
+    if (table.isPartitioned() && statement.isConcurrent()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot create index on partitioned table \"%s\" concurrently", entry.name().name());
+    }
+    draft.leavesPartitions |= statement.isOnly();
     TableDescription description = draft.description(table.number());
     List<RecordType> row = List.of(TableRules.row(description));
     Optional<Normalizer.Expression> predicate =

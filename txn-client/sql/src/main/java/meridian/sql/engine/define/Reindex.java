@@ -3,6 +3,7 @@ package meridian.sql.engine.define;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.Names;
@@ -31,7 +32,22 @@ record Reindex(Draft draft) {
     if (finish(entry)) {
       return;
     }
-    for (IndexDefinition index : entry.index().map(List::of).orElse(table.indexes())) {
+    for (TableDefinition one : draft.tree().leaves(table)) {
+      rebuild(
+          one,
+          entry
+              .index()
+              .map(
+                  index ->
+                      one.equals(table)
+                          ? List.of(index)
+                          : PartitionTree.copyOf(table, index, one).stream().toList())
+              .orElse(one.indexes()));
+    }
+  }
+
+  private void rebuild(TableDefinition table, List<IndexDefinition> indexes) {
+    for (IndexDefinition index : indexes) {
       if (index.number() != IndexDefinition.ROWS && !SchemaChangeGuards.isGuard(index.name())) {
         draft.edit(
             table.number(), old -> old.replacing(index, index.filledAs(old.indexesUsed() + 1)));

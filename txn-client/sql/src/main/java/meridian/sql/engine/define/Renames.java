@@ -179,6 +179,10 @@ record Renames(Draft draft) {
   }
 
   private void renameTrigger(Definition.Trigger trigger, String to) {
+    if (draft.tree().original(Dependencies.tableOf(draft.names(), trigger), trigger).isPresent()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot rename trigger \"%s\" of a partition: rename that of its parent", trigger.name());
+    }
     if (draft.lookup().triggers(Dependencies.tableOf(draft.names(), trigger)).stream()
         .anyMatch(one -> !one.equals(trigger) && one.name().equals(to))) {
       throw Routines.duplicateTrigger(to, trigger.table());
@@ -275,12 +279,36 @@ record Renames(Draft draft) {
                 case TableDefinition _ when entry.index().isPresent() ->
                     throw SqlError.unsupported(
                         "renaming a part of an index", "rename that of its table");
-                case TableDefinition table when isColumn ->
-                    renameColumn(table, Lookup.column(table, statement.from()), statement.to());
+                case TableDefinition table when isColumn -> {
+                  if (table.isPartition()
+                      && Lookup.findColumn(table, statement.from()).isPresent()) {
+                    throw SqlState.INVALID_TABLE_DEFINITION.error(
+                        "cannot rename inherited column \"%s\"", statement.from());
+                  }
+                  draft
+                      .tree()
+                      .family(table)
+                      .forEach(
+                          one ->
+                              renameColumn(
+                                  one, Lookup.column(one, statement.from()), statement.to()));
+                }
                 case TableDefinition table -> {
                   ConstraintDefinition constraint = Lookup.constraint(table, statement.from());
                   if (constraint instanceof ConstraintDefinition.Unique key) {
                     renameIndex(table, table.index(key.index()).orElseThrow(), statement.to());
+                  } else if (constraint instanceof ConstraintDefinition.Check) {
+                    if (draft.tree().original(table, constraint).isPresent()) {
+                      throw SqlState.INVALID_TABLE_DEFINITION.error(
+                          "cannot rename inherited constraint \"%s\"", statement.from());
+                    }
+                    draft
+                        .tree()
+                        .family(table)
+                        .forEach(
+                            one ->
+                                renameConstraint(
+                                    one, Lookup.constraint(one, statement.from()), statement.to()));
                   } else {
                     renameConstraint(table, constraint, statement.to());
                   }

@@ -22,6 +22,7 @@ record Renumbering(long from, long to) {
       case TableDefinition table ->
           table
               .renumbered(number(table.number()))
+              .with(table.partitioning().mapParent(this::number))
               .mapExpressions(this::text)
               .mapColumns(this::column)
               .mapConstraints(

@@ -132,7 +132,8 @@ record Routines(Draft draft) {
         draft.lookup().triggers(table).stream()
             .filter(one -> one.name().equals(source.name()))
             .findFirst();
-    if (old.isPresent() && !statement.replaces()) {
+    if (old.isPresent()
+        && (!statement.replaces() || draft.tree().original(table, old.get()).isPresent())) {
       throw duplicateTrigger(source.name(), table.name());
     }
     draft.put(

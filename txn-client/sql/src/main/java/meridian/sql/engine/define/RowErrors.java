@@ -57,7 +57,7 @@ final class RowErrors {
     String name = names.apply(failed.part(CONSTRAINT).or(() -> failed.part(COLUMN)).orElse(""));
     return switch (failed.state()) {
       case "23502" -> nulls(table, name);
-      case "23514" -> violated(table, name);
+      case "23514" -> name.isEmpty() ? outsidePartition(table) : violated(table, name);
       case "23505" ->
           SqlState.UNIQUE_VIOLATION
               .error("could not create unique index \"%s\"", name)
@@ -71,5 +71,11 @@ final class RowErrors {
               .with(CONSTRAINT, name);
       default -> failed;
     };
+  }
+
+  private static SqlError outsidePartition(String table) {
+    return SqlState.CHECK_VIOLATION
+        .error("partition constraint of relation \"%s\" is violated by some row", table)
+        .with(TABLE, table);
   }
 }

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Partitioning;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.Definer;
@@ -123,6 +124,9 @@ record RowWorker(Definer.Step step) {
   private void clear(long number) {
     Catalog catalog = step.catalog().stored();
     String table = catalog.table(number).orElseThrow().name();
+    if (!catalog.table(number).orElseThrow().partitioning().equals(Partitioning.NONE)) {
+      step.storage().useCatalog(catalog.database());
+    }
     // Without such triggers, TRUNCATE does no more than the DELETE that its user may run.
     if (!Temporary.has(number)
         && catalog.all(Definition.Trigger.class).stream()

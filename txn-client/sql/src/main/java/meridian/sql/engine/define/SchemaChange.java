@@ -112,6 +112,8 @@ public record SchemaChange(
       case SchemaStatement.AlterFunction alter -> new Routines(draft).alter(alter);
       case SchemaStatement.AlterDomain alter -> new DomainEdits(draft).alter(alter);
       case CreateTrigger create -> new Routines(draft).create(create);
+      case SchemaStatement.Attach attach -> new PartitionEdits(draft).apply(attach);
+      case SchemaStatement.AttachIndex attach -> new PartitionEdits(draft).apply(attach);
       case Tune tune -> draft.lookup().ifFound(tune.target(), tune.ifExists(), _ -> {});
       case Rename rename -> new Renames(draft).rename(rename);
       case RenamePart rename -> new Renames(draft).rename(rename);
@@ -128,7 +130,8 @@ public record SchemaChange(
           create.kind() == Kind.TABLE ? "CREATE TABLE AS" : "CREATE MATERIALIZED VIEW";
       case Refresh _ -> "REFRESH MATERIALIZED VIEW";
       case Truncate _ -> "TRUNCATE TABLE";
-      case AlterTable _ -> "ALTER TABLE";
+      case AlterTable _, SchemaStatement.Attach _ -> "ALTER TABLE";
+      case SchemaStatement.AttachIndex _ -> "ALTER INDEX";
       case CreateView _ -> "CREATE VIEW";
       case CreateIndex _ -> "CREATE INDEX";
       case CreateSequence _ -> "CREATE SEQUENCE";

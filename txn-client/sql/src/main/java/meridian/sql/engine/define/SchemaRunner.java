@@ -108,7 +108,9 @@ public final class SchemaRunner {
       if (needsStages(change, step)) {
         return new Begun(
             result,
-            statement instanceof SchemaStatement.CreateIndex ? online::createIndex : online::run);
+            statement instanceof SchemaStatement.CreateIndex && change.work().size() == 1
+                ? online::createIndex
+                : online::run);
       }
       if (rowsMax == 0 && !(statement instanceof SchemaStatement.Truncate)) {
         throw tooLarge();

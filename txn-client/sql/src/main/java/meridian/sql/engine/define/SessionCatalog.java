@@ -84,6 +84,11 @@ public final class SessionCatalog implements Schemas {
   }
 
   @Override
+  public Optional<Overload> partitionOid(Type<?> rowType) {
+    return visible.partitionOid(rowType);
+  }
+
+  @Override
   public SystemObjects objects() {
     return visible.objects();
   }

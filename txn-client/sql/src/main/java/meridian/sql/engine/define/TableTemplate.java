@@ -47,11 +47,16 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
         draft, draft.lookup().table(like.table(), "LIKE with a view"), like.included());
   }
 
+  /// Returns a partitioned table as the template for the columns of its partitions.
+  static TableTemplate ofParent(Draft draft, TableDefinition parent) {
+    return new TableTemplate(draft, parent, Set.of(Copied.DEFAULTS, Copied.GENERATED));
+  }
+
   List<TableElement.Column> columns() {
     return table.visibleColumns().stream().map(this::column).toList();
   }
 
-  private TableElement.Column column(ColumnDefinition column) {
+  TableElement.Column column(ColumnDefinition column) {
     Field field = draft.catalog().field(column);
     String type =
         Oids.owner(draft.stored(), field.type().oid())
@@ -142,7 +147,7 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
     return copies;
   }
 
-  private TableElement.Key key(ConstraintDefinition.Unique key) {
+  TableElement.Key key(ConstraintDefinition.Unique key) {
     IndexDefinition index = table.index(key.index()).orElseThrow();
     return new TableElement.Key(
         Optional.empty(),
@@ -169,7 +174,7 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
     }
   }
 
-  private CreateIndex index(IndexDefinition index, QualifiedName owner) {
+  CreateIndex index(IndexDefinition index, QualifiedName owner) {
     index.computed().stream()
         .flatMap(IndexExpressions::terms)
         .forEach(term -> requireTranslated(term.sql()));
@@ -184,7 +189,8 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
         original.method(),
         original.keys(),
         original.options(),
-        original.predicate());
+        original.predicate(),
+        false);
   }
 
   private void copyComments(List<String> copy) {

@@ -1,8 +1,11 @@
 package meridian.sql.engine.define;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.IndexDefinition;
@@ -16,8 +19,10 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.schema.StoredQuery;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.From;
 import meridian.sql.syntax.PlacementClause;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SchemaStatement.Kind;
@@ -35,7 +40,10 @@ record Tables(Draft draft) {
     var written = new ArrayList<TableElement.Column>();
     var constraints = new ArrayList<TableElement.Constraint>();
     var templates = new ArrayList<TableTemplate>();
-    for (TableElement element : statement.elements()) {
+    Optional<TableDefinition> parent =
+        statement.parent().map(clause -> new PartitionEdits(draft).partitioned(clause.name()));
+    for (TableElement element :
+        parent.map(one -> inherited(one, statement.elements())).orElse(statement.elements())) {
       switch (element) {
         case TableElement.Column column -> {
           written.add(column);
@@ -56,9 +64,55 @@ record Tables(Draft draft) {
     // An expression must know which of the other columns are generated.
     written.forEach(column -> columns.declare(table, column));
     written.forEach(column -> columns.bindValue(table, column));
+    statement.key().ifPresent(key -> new PartitionEdits(draft).setKey(table, key));
+    if (parent.isPresent()) {
+      if (statement.placement().isEmpty()
+          && draft.context.setting("default_tablespace").orElse("").isEmpty()) {
+        draft.edit(table, created -> created.placed(parent.get().placement()));
+      }
+      new PartitionEdits(draft)
+          .attach(parent.get(), draft.table(table), statement.parent().orElseThrow().bound());
+    }
     new Constraints(draft).addAll(table, constraints);
     templates.forEach(template -> template.complete(table));
     draft.edit(table, empty -> empty.mapConstraints(one -> one.valid(true)));
+  }
+
+  /// Returns the elements of a new partition: its parent's columns with its own clauses, and its
+  /// constraints.
+  private List<TableElement> inherited(TableDefinition parent, List<TableElement> own) {
+    var columns = new LinkedHashMap<String, TableElement.Column>();
+    TableTemplate.ofParent(draft, parent)
+        .columns()
+        .forEach(column -> columns.put(column.name(), column));
+    List<TableElement.Column> clauses =
+        own.stream()
+            .filter(TableElement.Column.class::isInstance)
+            .map(TableElement.Column.class::cast)
+            .toList();
+    Naming.requireDistinctColumns(clauses.stream().map(TableElement.Column::name).toList());
+    for (TableElement.Column clause : clauses) {
+      TableElement.Column base =
+          Objects.requireNonNull(columns.get(Lookup.column(parent, clause.name()).name()));
+      if (clause.value().isPresent()
+          && (!(clause.value().get() instanceof TableElement.Default)
+              || base.value().orElse(null) instanceof TableElement.Generated)) {
+        throw SqlError.unsupported(
+            "an identity or another generated value in a partition",
+            "give it to the partitioned table");
+      }
+      columns.put(
+          base.name(),
+          new TableElement.Column(
+              base.name(),
+              base.type(),
+              false,
+              clause.isNotNull().filter(isSet -> isSet).or(base::isNotNull),
+              clause.value().or(base::value),
+              clause.constraints()));
+    }
+    return Relation.concat(
+        List.copyOf(columns.values()), own.stream().filter(one -> !clauses.contains(one)).toList());
   }
 
   private long empty(
@@ -193,12 +247,13 @@ record Tables(Draft draft) {
     var tables =
         new ArrayList<>(
             statement.tables().stream()
-                .map(name -> draft.lookup().table(name).number())
+                .flatMap(this::truncated)
+                .map(TableDefinition::number)
                 .distinct()
                 .toList());
     for (int i = 0; i < tables.size(); i++) {
       for (TableDefinition child : draft.stored().all(TableDefinition.class)) {
-        if (child.parents().contains(tables.get(i)) && !tables.contains(child.number())) {
+        if (references(child, draft.table(tables.get(i))) && !tables.contains(child.number())) {
           if (!statement.cascades()) {
             throw SqlState.FEATURE_NOT_SUPPORTED.error(
                 "cannot truncate a table referenced in a foreign key constraint: truncate %s at the same time, or use CASCADE",
@@ -219,6 +274,20 @@ record Tables(Draft draft) {
       }
       var _ = clear(table);
     }
+  }
+
+  private Stream<TableDefinition> truncated(From.Table written) {
+    TableDefinition table = draft.lookup().table(written.name());
+    if (written.isOnly() && table.isPartitioned()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("cannot truncate only a partitioned table");
+    }
+    return draft.tree().family(table).stream();
+  }
+
+  private boolean references(TableDefinition child, TableDefinition table) {
+    return child.parents().contains(table.number())
+        || draft.tree().ancestors(table).stream()
+            .anyMatch(one -> child.parents().contains(one.number()));
   }
 
   /// Empties a table, and returns the number that it then has.

@@ -108,7 +108,7 @@ public final class TemporaryDefinitions {
     return switch (definition) {
       case TableDefinition table ->
           Stream.concat(
-              namedIn(table.expressions()),
+              Stream.concat(namedIn(table.expressions()), table.partitioning().parent().stream()),
               table.columns().stream()
                   .flatMap(column -> column.declared().userType().stream())
                   .map(type -> numberOf(names.type(names.split(type)))));

@@ -141,6 +141,11 @@ record UserTypes(Draft draft) {
             "renaming a label that " + table.name() + " stores within a domain or a composite type",
             "add the new label, and update the rows");
       }
+      if (type.isUsedBy(table) && table.isPartitioned()) {
+        throw SqlError.unsupported(
+            "renaming a label that the partitioned table " + table.name() + " uses",
+            "add the new label, and update the rows");
+      }
       if (type.isUsedBy(table)) {
         TableDescription description = draft.description(table.number());
         Map<Integer, Scalar> values = draft.copy(table.number());

@@ -12,6 +12,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
@@ -63,7 +64,7 @@ final class CreationOrder {
   /// because a body does not record what it calls.
   static List<Definition> of(BoundCatalog catalog, TableDefinition table) {
     var order = new CreationOrder(catalog);
-    order.add(table);
+    new PartitionTree(catalog.stored()).family(table).forEach(order::add);
     if (!new TablePrinter(catalog, table).triggers().isEmpty()
         || order.sorted.stream().anyMatch(Definition.Routine.class::isInstance)) {
       catalog.stored().all(Definition.Routine.class).forEach(order::add);
@@ -115,6 +116,7 @@ final class CreationOrder {
   private Stream<Definition> needs(TableDefinition table) {
     var printer = new TablePrinter(catalog, table);
     return Stream.of(
+            new PartitionTree(stored).parent(table).<Definition>map(parent -> parent).stream(),
             table.placement().holders().stream()
                 .filter(stored.definitions()::containsKey)
                 .map(stored::get),

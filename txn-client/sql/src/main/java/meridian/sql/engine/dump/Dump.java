@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import meridian.client.Database;
@@ -12,6 +13,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.define.SessionCatalog;
@@ -111,11 +113,17 @@ public final class Dump {
           .forEach(this::advance);
     }
     definitions.forEach(this::advance);
-    tables.forEach(table -> table.createIndexes().forEach(this::statement));
+    // A partitioned table takes over what its partitions have already, and so keeps their names.
+    var tree = new PartitionTree(catalog.stored());
+    List<TablePrinter> upwards =
+        tables.stream()
+            .sorted(Comparator.comparingInt(one -> -tree.ancestors(one.table()).size()))
+            .toList();
+    upwards.forEach(table -> table.createIndexes().forEach(this::statement));
     tables.forEach(this::refresh);
     // A foreign key may need a key of a later table.
     for (boolean areForeign : List.of(false, true)) {
-      for (TablePrinter table : tables) {
+      for (TablePrinter table : upwards) {
         table
             .addConstraints(
                 one ->
@@ -137,6 +145,7 @@ public final class Dump {
             ? printer.materializedView(table.table(), false)
             : table.create(constraint -> !table.followsRows(constraint)));
     table.ownSequences().forEach(this::statement);
+    table.attach().forEach(this::statement);
     printer.comments(table.table()).forEach(this::statement);
     table.remarks().forEach(this::statement);
   }

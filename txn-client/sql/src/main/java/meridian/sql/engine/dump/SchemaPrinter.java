@@ -42,6 +42,7 @@ public record SchemaPrinter(BoundCatalog catalog) {
       all.add(isMaterialized(table) ? materializedView(table, true) : printer.create(_ -> true));
       all.addAll(printer.ownSequences());
       all.addAll(printer.createIndexes());
+      all.addAll(printer.attach());
       all.addAll(comments(table));
       all.addAll(printer.createTriggers());
       all.addAll(printer.remarks());

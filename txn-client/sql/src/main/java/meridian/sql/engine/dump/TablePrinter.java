@@ -16,6 +16,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.StoredSql;
@@ -59,7 +60,24 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
                     constraints().filter(isIncluded).map(this::constraint))
                 .map(part -> "\n    " + part)
                 .collect(Collectors.joining(",")),
-            placement());
+            (table.isPartitioned()
+                    ? " PARTITION BY " + new KeyTexts(catalog, table).partitionKey()
+                    : "")
+                + placement());
+  }
+
+  /// Returns the statement that makes it a partition, if it is one.
+  List<String> attach() {
+    return new PartitionTree(catalog.stored())
+        .parent(table).stream()
+            .map(
+                parent ->
+                    "ALTER TABLE %s ATTACH PARTITION %s %s"
+                        .formatted(
+                            catalog.printer().name(parent),
+                            name(),
+                            new KeyTexts(catalog, table).partitionBound()))
+            .toList();
   }
 
   /// Whether a restore must add a constraint after all rows: it may read other tables, start to
@@ -289,10 +307,18 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
   List<String> createTriggers() {
     var statements = new ArrayList<String>();
     for (Definition.Trigger trigger : triggers()) {
-      statements.add(new ObjectTexts(catalog).trigger(trigger, true));
-      if (!trigger.isEnabled()) {
+      Optional<Definition.Trigger> original =
+          new PartitionTree(catalog.stored()).original(table, trigger);
+      if (original.isEmpty()) {
+        statements.add(new ObjectTexts(catalog).trigger(trigger, true));
+      }
+      if (trigger.isEnabled() != original.map(Definition.Trigger::isEnabled).orElse(true)) {
         statements.add(
-            "ALTER TABLE %s DISABLE TRIGGER %s".formatted(name(), quoteIdent(trigger.name())));
+            "ALTER TABLE %s %s TRIGGER %s"
+                .formatted(
+                    name(),
+                    trigger.isEnabled() ? "ENABLE" : "DISABLE",
+                    quoteIdent(trigger.name())));
       }
     }
     for (ColumnDefinition column : table.visibleColumns()) {

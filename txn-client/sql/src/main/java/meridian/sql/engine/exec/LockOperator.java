@@ -44,7 +44,7 @@ final class LockOperator implements Operator {
             .locks()
             .orElseThrow(
                 () -> SqlError.unsupported("FOR UPDATE in a schema change", "lock the rows first"));
-    locks.expect(waiting, tables);
+    locks.expect(waiting, tables.stream().flatMap(table -> table.leaves().stream()).toList());
     Batches rows = input.open(frame);
     if (waiting == Relation.Lock.Waiting.SKIP_LOCKED) {
       var candidates = new ArrayList<@Nullable Object[]>();

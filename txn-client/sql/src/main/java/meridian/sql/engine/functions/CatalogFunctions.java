@@ -17,7 +17,6 @@ import static meridian.sql.engine.types.TextType.TEXT;
 import static meridian.sql.engine.types.VectorType.OIDVECTOR;
 
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -148,6 +147,11 @@ final class CatalogFunctions {
           .stable(TEXT, (context, oid, isPretty) -> text(context, text, oid, isPretty));
     }
     declareText(rows, "pg_get_indexdef", Text.INDEX);
+    declareText(rows, "pg_get_partkeydef", Text.PARTITION_KEY);
+    rows.function("pg_partition_ancestors", REGCLASS)
+        .returnsSet(REGCLASS, call -> objects(call).ancestors(call.get(0, REGCLASS)).iterator())
+        .named("partitionid", "relid")
+        .volatility(Overload.Volatility.VOLATILE);
     declareText(rows, "pg_get_functiondef", Text.FUNCTION);
     declareText(rows, "pg_get_function_arguments", Text.ARGUMENTS);
     declareText(rows, "pg_get_function_identity_arguments", Text.IDENTITY_ARGUMENTS);
@@ -212,18 +216,14 @@ final class CatalogFunctions {
   }
 
   /// Tools ask about these for every database. The answers are PostgreSQL's for one that has no
-  /// partitions, operator families, statistics objects, publications or standby, and no other
-  /// session with temporary tables.
+  /// operator families, statistics objects, publications or standby, and no other session with
+  /// temporary tables.
   private static void declareAbsentFeatures(Rows rows) {
     rows.function(
-            "pg_get_partkeydef pg_get_statisticsobjdef pg_get_statisticsobjdef_columns pg_get_function_sqlbody",
-            OID)
+            "pg_get_statisticsobjdef pg_get_statisticsobjdef_columns pg_get_function_sqlbody", OID)
         .returns(TEXT, _ -> null)
         .stable();
-    rows.function("pg_partition_ancestors", REGCLASS)
-        .returnsSet(REGCLASS, _ -> Collections.emptyIterator())
-        .named("partitionid", "relid")
-        .volatility(Overload.Volatility.VOLATILE);
+
     rows.function("pg_opfamily_is_visible", OID).returns(BOOL, _ -> null).stable();
     rows.function("pg_relation_is_publishable", REGCLASS).returns(BOOL, _ -> false).stable();
     rows.function("pg_is_in_recovery")

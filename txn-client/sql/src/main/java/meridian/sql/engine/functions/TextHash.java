@@ -16,7 +16,10 @@ public final class TextHash {
   private TextHash() {}
 
   public static long of(String text, long seed) {
-    byte[] bytes = text.getBytes(UTF_8);
+    return of(text.getBytes(UTF_8), seed);
+  }
+
+  public static long of(byte[] bytes, long seed) {
     var state = new int[3];
     Arrays.fill(state, 0x9e3779b9 + bytes.length + 3923095);
     if (seed != 0) {

@@ -52,7 +52,8 @@ final class Pushdown {
 
   private static Relation move(Relation relation, List<Scalar> conditions) {
     return switch (relation) {
-      case Relation.Scan scan -> scan(scan, conditions);
+      case Relation.Scan scan ->
+          PartitionScans.plan(scan, conditions).orElseGet(() -> scan(scan, conditions));
       case Join join when join.kind() == Kind.INNER -> Joins.order(join, conditions);
       case Join join -> outerJoin(join, conditions);
       case Relation.Sort(var input, var order) -> Ordering.sort(plan(input, conditions), order);

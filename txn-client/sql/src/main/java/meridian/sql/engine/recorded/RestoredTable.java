@@ -29,6 +29,7 @@ import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.FunctionTypes;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
 /// Fits a table of an earlier catalog into the current one. Rows and index entries do not contain
@@ -52,6 +53,11 @@ public final class RestoredTable {
   /// @param name the table's name after the restore
   /// @param keepsTriggers whether the restored table has the triggers of the original
   public RestoredTable(Catalog source, TableDefinition stored, String name, boolean keepsTriggers) {
+    if (stored.isPartitioned()) {
+      throw SqlError.unsupported(
+          "restoring the partitioned table " + stored.name(),
+          "restore each of its partitions, and attach them");
+    }
     this.source = source;
     this.original = SchemaChangeGuards.without(stored, stored.unfinished());
     this.name = name;

@@ -14,6 +14,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.Partitioning;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
@@ -60,7 +61,10 @@ public final class TableRules {
             catalog.names().of(table).schema(),
             catalog.rowType(table, visible),
             columns,
-            this::rules);
+            this::rules,
+            table.partitioning().equals(Partitioning.NONE)
+                ? Optional.empty()
+                : Optional.of(new PartitionRules(catalog, table)));
   }
 
   TableDescription description() {

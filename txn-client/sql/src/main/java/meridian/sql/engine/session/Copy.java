@@ -94,7 +94,8 @@ record Copy(CopyOptions options, ClientEncoding valueEncoding, ClientEncoding li
   }
 
   private static List<String> generatedColumns(List<String> name, Schemas catalog) {
-    if (!(catalog.table(name).orElse(null) instanceof KeyValueTable table)) {
+    if (!(catalog.table(name).orElse(null) instanceof KeyValueTable table)
+        || table.isPartitioned()) {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "cannot copy from \"%s\": use COPY (SELECT ...) TO", name.getLast());
     }

@@ -22,6 +22,7 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.GrantTransfers;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Temporary;
@@ -176,7 +177,11 @@ record Grants(Database kv, Planning context) {
       throw SqlError.unsupported(
           "a privilege on a temporary object", "only its session can use it");
     }
-    List<Key> prefixes = prefixes(found.definition());
+    List<Key> prefixes =
+        found.definition() instanceof TableDefinition table
+            ? new PartitionTree(catalog())
+                .family(table).stream().flatMap(one -> prefixes(one).stream()).toList()
+            : prefixes(found.definition());
     if (prefixes.isEmpty()) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "%s has no privileges of its own: name the tables that it reads", name.getLast());

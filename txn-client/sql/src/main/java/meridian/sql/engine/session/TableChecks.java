@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.Snapshot;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Temporary;
@@ -41,8 +42,9 @@ record TableChecks(Environment environment, Portal portal) {
               Optional.empty(),
               portal);
       var findings = new ArrayList<List<String>>();
-      for (List<String> name : names) {
-        TableDefinition table = table(name, running);
+      var tree = new PartitionTree(running.catalog().stored());
+      for (TableDefinition table :
+          names.stream().flatMap(name -> tree.leaves(table(name, running)).stream()).toList()) {
         var check = new TableCheck(running.catalog().table(table.number()), then, running);
         List<TableCheck.Problem> problems = check.run();
         problems.forEach(problem -> findings.add(List.of(problem.where(), problem.what())));

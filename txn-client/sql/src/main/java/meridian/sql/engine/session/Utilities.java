@@ -165,7 +165,7 @@ final class Utilities {
     var tables = new ArrayList<TableDefinition>();
     for (List<String> name : names) {
       if (running.catalog().table(name).orElse(null) instanceof KeyValueTable table) {
-        tables.add(table.description().definition());
+        table.leaves().forEach(leaf -> tables.add(leaf.description().definition()));
       } else if (running.catalog().view(name).isEmpty()) {
         throw SqlState.UNDEFINED_TABLE.error(
             "relation \"%s\" does not exist", String.join(".", name));

@@ -36,6 +36,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     composites.forEach(this::attributes);
     new RelationRows(this).addAll();
     new RoutineRows(this).addAll();
+    new PartitionRows(this).addAll();
     all(Definition.Comment.class).forEach(new CommentRows(this)::add);
   }
 

@@ -166,6 +166,25 @@ final class Descriptions implements SystemObjects {
   }
 
   @Override
+  public List<Integer> ancestors(int relation) {
+    boolean isInTree =
+        contents()
+            .find("pg_class", relation)
+            .filter(
+                row -> row.get("relispartition").equals(true) || "pI".contains(row.text("relkind")))
+            .isPresent();
+    return Stream.iterate(
+            Optional.of(relation).filter(_ -> isInTree),
+            Optional::isPresent,
+            one ->
+                contents().with("pg_inherits", "inhrelid", one.orElseThrow()).stream()
+                    .map(row -> row.number("inhparent"))
+                    .findFirst())
+        .map(Optional::orElseThrow)
+        .toList();
+  }
+
+  @Override
   public long sequence(int oid) {
     if (Oids.owner(catalog.stored(), oid).orElse(null) instanceof Definition.Sequence sequence
         && Oids.of(sequence) == oid) {

@@ -269,7 +269,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
     };
   }
 
-  private static int oidOf(TableDefinition table, int index) {
+  static int oidOf(TableDefinition table, int index) {
     return Oids.of(table) + 1 + table.indexes().indexOf(table.index(index).orElseThrow());
   }
 

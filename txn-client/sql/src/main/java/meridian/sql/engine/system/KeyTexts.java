@@ -2,6 +2,8 @@ package meridian.sql.engine.system;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.catalog.ConstraintDefinition.Check;
@@ -9,10 +11,13 @@ import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.Partitioning;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.TableRules;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.PartitionClause;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 
@@ -27,7 +32,10 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
         .formatted(
             table.shownKind(index) == IndexDefinition.Kind.PLAIN ? "" : "UNIQUE ",
             Identifiers.quoteIdent(name),
-            isPretty ? catalog.printer().name(table) : new ObjectTexts(catalog).qualified(table),
+            isPretty
+                ? catalog.printer().name(table)
+                : (table.isPartitioned() ? "ONLY " : "")
+                    + new ObjectTexts(catalog).qualified(table),
             method(index),
             index.shown().keyList(keys(index)),
             included(index) + nulls(index),
@@ -38,6 +46,68 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
                 .map(term -> catalog.printer().expression(term.sql()))
                 .map((isPretty ? " WHERE %s" : " WHERE (%s)")::formatted)
                 .orElse(""));
+  }
+
+  /// Returns what follows PARTITION BY.
+  public String partitionKey() {
+    Partitioning.Key key = table.partitioning().key().orElseThrow();
+    return key.terms().stream()
+        .map(IndexExpressions.Term::new)
+        .map(this::key)
+        .collect(Collectors.joining(", ", key.strategy() + " (", ")"));
+  }
+
+  /// Returns what follows the name of a partition's parent.
+  public String partitionBound() {
+    Partitioning.Bound bound = table.partitioning().bound().orElseThrow();
+    if (bound.isDefault()) {
+      return "DEFAULT";
+    }
+    TableDefinition parent = catalog.stored().table(bound.parent()).orElseThrow();
+    Partitioning.Key key = parent.partitioning().key().orElseThrow();
+    int width = key.terms().size();
+    List<String> values =
+        IntStream.range(0, bound.data().size())
+            .mapToObj(
+                i ->
+                    literal(
+                        bound.data().get(i),
+                        key.strategy() == PartitionClause.Strategy.HASH
+                            ? "int4"
+                            : TableRules.bind(
+                                    catalog,
+                                    catalog.description(parent),
+                                    key.terms().get(i % width),
+                                    Optional.empty())
+                                .type()
+                                .name()))
+            .toList();
+    return "FOR VALUES "
+        + switch (key.strategy()) {
+          case LIST -> "IN (" + String.join(", ", values) + ")";
+          case RANGE ->
+              "FROM (%s) TO (%s)"
+                  .formatted(
+                      String.join(", ", values.subList(0, width)),
+                      String.join(", ", values.subList(width, values.size())));
+          case HASH ->
+              "WITH (modulus %s, remainder %s)".formatted(values.getFirst(), values.getLast());
+        };
+  }
+
+  /// Like PostgreSQL, it omits the quotes only where that gives the same type.
+  private static String literal(Partitioning.Datum datum, String type) {
+    return datum
+        .text()
+        .map(
+            text ->
+                type.equals("bool")
+                    ? String.valueOf(text.equals("t"))
+                    : (type.equals("int4") && text.matches("\\d+"))
+                            || (type.equals("numeric") && text.matches("\\d+\\.\\d+"))
+                        ? text
+                        : Token.literal(text))
+        .orElse(datum.infinity() == 0 ? "NULL" : datum.infinity() < 0 ? "MINVALUE" : "MAXVALUE");
   }
 
   static String method(IndexDefinition index) {

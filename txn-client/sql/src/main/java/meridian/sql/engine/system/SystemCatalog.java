@@ -11,11 +11,14 @@ import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.catalog.View;
+import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.OidType;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Query;
@@ -139,6 +142,36 @@ public final class SystemCatalog implements Catalog {
     return Oids.owner(descriptions.catalog().stored(), rowType.oid())
         .filter(owner -> owner instanceof TableDefinition && Oids.ofType(owner) == rowType.oid())
         .map(Oids::of);
+  }
+
+  @Override
+  public Optional<Overload> partitionOid(Type<?> rowType) {
+    BoundCatalog catalog = descriptions.catalog();
+    return tableOid(rowType)
+        .flatMap(oid -> Oids.owner(catalog.stored(), oid))
+        .flatMap(owner -> catalog.stored().table(owner.number()))
+        .filter(TableDefinition::isPartitioned)
+        .flatMap(table -> catalog.description(table).partitions())
+        .map(
+            partitions -> {
+              Body.General<Integer> body =
+                  call ->
+                      partitions
+                          .route(call.get(0, RecordType.RECORD).values().toArray(), call.context())
+                          .map(leaf -> Oids.of(leaf.table().description().definition()))
+                          .orElse(null);
+              return new Overload(
+                  Overload.Kind.FUNCTION,
+                  "tableoid",
+                  List.of(rowType),
+                  OidType.OID,
+                  Overload.Volatility.STABLE,
+                  true,
+                  false,
+                  List.of(),
+                  List.of(),
+                  body);
+            });
   }
 
   @Override

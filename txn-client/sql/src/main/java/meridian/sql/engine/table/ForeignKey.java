@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.client.Wanted;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.tree.Relation;
@@ -41,13 +42,16 @@ public final class ForeignKey {
         .toList();
   }
 
-  /// Returns the foreign keys that reference a table.
+  /// Returns the foreign keys that reference a table. That of a partitioned table stands for the
+  /// copies in its partitions.
   public static List<ForeignKey> to(KeyValueTable table, Schemas catalog) {
     return catalog.stored().all(TableDefinition.class).stream()
         .flatMap(
             other ->
                 declaredBy(other)
                     .filter(key -> key.parent() == table.number())
+                    .filter(
+                        key -> new PartitionTree(catalog.stored()).original(other, key).isEmpty())
                     .map(key -> new ForeignKey(catalog.table(other.number()), key, catalog)))
         .toList();
   }
@@ -62,6 +66,12 @@ public final class ForeignKey {
 
   public KeyValueTable child() {
     return child;
+  }
+
+  /// Whether the partitions of either table decide it, which the stamps of these tables do not
+  /// cover.
+  public boolean involvesPartitions() {
+    return child.isPartitioned() || parent.isPartitioned();
   }
 
   public List<Integer> childPositions() {

@@ -3,6 +3,7 @@ package meridian.sql.engine.table;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import meridian.client.Wanted;
 import meridian.model.Value;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.tree.Partitions;
 import meridian.sql.engine.types.Field;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ final class KeySearch {
 
   /// The columns whose trailing blanks do not count, although they do in its indexes.
   private final List<Integer> trimmed;
+
+  /// For a partitioned table, the searches of its partitions.
+  private final Map<Partitions.Relative, KeySearch> parts = new LinkedHashMap<>();
 
   KeySearch(KeyValueTable table, List<Integer> positions) {
     this(table, positions, table.fields(positions));
@@ -67,6 +72,15 @@ final class KeySearch {
             .orElseGet(() -> table.path(best));
     this.order =
         (hidden.isPresent() ? positions : leading(best)).stream().map(positions::indexOf).toList();
+    // The hidden column of an unfinished schema change is in no partition.
+    if (table.isPartitioned()
+        && positions.stream().allMatch(position -> position < table.columns().size())) {
+      for (Partitions.Relative leaf : new PartitionedRows(table).leaves()) {
+        parts.put(
+            leaf,
+            new KeySearch(PartitionedRows.tableOf(leaf), leaf.convert(positions), referenced));
+      }
+    }
   }
 
   private List<Integer> leading(Table.Index index) {
@@ -119,6 +133,15 @@ final class KeySearch {
 
   /// Returns the rows that have any of some keys. With one key, they are exactly those.
   List<StoredRow> rows(List<List<Object>> keys, Storage storage, boolean mayLock) {
+    if (table.isPartitioned()) {
+      var all = new ArrayList<StoredRow>();
+      parts.forEach(
+          (leaf, search) ->
+              search
+                  .rows(keys, storage, mayLock)
+                  .forEach(row -> all.add(new PartitionedRows(table).lift(leaf, row))));
+      return all;
+    }
     List<StoredRow> found =
         new TableReader(table, storage, mayLock).open(path, ranges(keys), false).remaining();
     return keys.size() != 1
@@ -133,6 +156,13 @@ final class KeySearch {
   /// Returns for each key whether a row has it, in one round of requests if an index has all its
   /// columns.
   List<Boolean> exist(List<List<Object>> keys, Storage storage) {
+    if (table.isPartitioned()) {
+      List<List<Boolean>> found =
+          parts.values().stream().map(search -> search.exist(keys, storage)).toList();
+      return IntStream.range(0, keys.size())
+          .mapToObj(i -> found.stream().anyMatch(one -> one.get(i)))
+          .toList();
+    }
     if (!isIndexed()) {
       Storage contents = storage.latest(Storage.Purpose.CONTENTS);
       rows(keys, contents, false);
@@ -174,11 +204,18 @@ final class KeySearch {
 
   /// Whether an index has all the searched columns first.
   boolean isIndexed() {
-    return order.size() == positions.size();
+    return table.isPartitioned()
+        ? parts.values().stream().allMatch(KeySearch::isIndexed)
+        : order.size() == positions.size();
   }
 
   /// Returns what [#exist] reads if the search [is indexed][#isIndexed].
   List<Wanted> probes(List<List<Object>> keys, Storage storage) {
+    if (table.isPartitioned()) {
+      return parts.values().stream()
+          .flatMap(search -> search.probes(keys, storage).stream())
+          .toList();
+    }
     var reader = new TableReader(table, storage, false);
     return keys.stream()
         .distinct()

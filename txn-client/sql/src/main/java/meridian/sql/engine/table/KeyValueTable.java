@@ -87,8 +87,14 @@ public final class KeyValueTable implements ChangeableTable {
             .filter(index -> index.computed().stream().allMatch(IndexExpressions::hasEntries))
             .map(index -> StoredIndex.of(description, index))
             .toList();
-    addPaths(rows);
+    if (isPartitioned()) {
+      // Only its partitions have entries, so no plan may search it.
+      paths.put(new Index("", List.of(), false), new Path(rows, List.of(), false));
+    } else {
+      addPaths(rows);
+    }
     secondary.stream()
+        .filter(_ -> !isPartitioned())
         .filter(index -> index.definition().isFilled() && !index.positions().isEmpty())
         .filter(index -> index.positions().stream().allMatch(i -> i < columns().size()))
         .forEach(this::addPaths);
@@ -126,6 +132,18 @@ public final class KeyValueTable implements ChangeableTable {
   @Override
   public TableDescription description() {
     return description;
+  }
+
+  /// Whether its rows are [PartitionedRows].
+  public boolean isPartitioned() {
+    return description.definition().isPartitioned();
+  }
+
+  /// Returns the tables that store its rows.
+  public List<KeyValueTable> leaves() {
+    return isPartitioned()
+        ? new PartitionedRows(this).leaves().stream().map(PartitionedRows::tableOf).toList()
+        : List.of(this);
   }
 
   /// Whether its keys are in [TemporaryRows], where no other session can see or lock them.
@@ -175,7 +193,10 @@ public final class KeyValueTable implements ChangeableTable {
 
   @Override
   public double rowCount() {
-    return (double) statistics.rows();
+    return isPartitioned()
+        ? new PartitionedRows(this)
+            .leaves().stream().mapToDouble(leaf -> leaf.table().rowCount()).sum()
+        : (double) statistics.rows();
   }
 
   @Override
@@ -193,6 +214,12 @@ public final class KeyValueTable implements ChangeableTable {
 
   /// Gives later plans the table's present statistics and its computed indexes.
   public void prepareForPlans(StorageContext context) {
+    if (isPartitioned()) {
+      new PartitionedRows(this)
+          .leaves()
+          .forEach(leaf -> PartitionedRows.tableOf(leaf).prepareForPlans(context));
+      return;
+    }
     statistics = context.statistics(description.definition());
     if (computed.isEmpty()) {
       var all = new Computed();
@@ -252,6 +279,9 @@ public final class KeyValueTable implements ChangeableTable {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "materialized view \"%s\" has not been populated", description.name());
     }
+    if (isPartitioned()) {
+      return new PartitionedRows(this).read(columns, context);
+    }
     var owner = (StorageContext) context;
     Storage storage = owner.storage();
     boolean mayLock = columns.contains(VERSION);
@@ -300,18 +330,25 @@ public final class KeyValueTable implements ChangeableTable {
   public Batches readAfter(
       Optional<byte[]> last, List<Range> ranges, List<Integer> columns, Storage storage) {
     RowCursor cursor =
-        new TableReader(this, storage, true).openAfter(last.map(RowFormat::suffixOf), ranges);
+        new TableReader(this, storage, true).openAfter(last.map(format::suffixOf), ranges);
     RowFormat.Decoder decoder = format.new Decoder(columns);
     return max -> cursor.next(max, decoder::decode);
   }
 
   /// Returns the key that holds the lock of a row, given its column [#VERSION].
   public Key lockKey(byte[] version) {
-    return rowKey(RowFormat.suffixOf(version));
+    return isPartitioned()
+        ? PartitionedRows.tableOf(new PartitionedRows(this).locate(version).leaf()).lockKey(version)
+        : rowKey(format.suffixOf(version));
   }
 
   /// Returns the row for a value of the column [#VERSION].
   public StoredRow row(byte[] version) {
+    if (isPartitioned()) {
+      var all = new PartitionedRows(this);
+      PartitionedRows.Located found = all.locate(version);
+      return all.lift(found.leaf(), found.row());
+    }
     return format.decode(version);
   }
 

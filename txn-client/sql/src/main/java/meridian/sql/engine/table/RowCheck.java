@@ -81,7 +81,8 @@ final class RowCheck {
         .forEach(check -> checks.put(check.name(), compiler.compile(check.condition())));
     this.frame = slots.newFrame(context, List.of(), new Memory(Long.MAX_VALUE));
     description.definition().constraints(ConstraintDefinition.ForeignKey.class).stream()
-        .filter(key -> !isGuard(key.name()))
+        .filter(
+            key -> !isGuard(key.name()) && !context.catalog().table(key.parent()).isPartitioned())
         .forEach(this::addParent);
   }
 
@@ -122,6 +123,11 @@ final class RowCheck {
       problems.add(new Problem(tableName, name + " lies under the key of another"));
     }
     checkColumns(row.values(), name, problems);
+    if (!holds(
+        () ->
+            description.partitions().map(all -> all.admits(row.values(), context)).orElse(true))) {
+      problems.add(new Problem(tableName, name + " belongs to another partition"));
+    }
     for (StoredIndex index : table.secondary) {
       if (index.definition().isFilled()) {
         var missing = new Problem(nameOf(index), name + " has no entry");

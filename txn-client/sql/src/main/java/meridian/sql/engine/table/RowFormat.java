@@ -24,8 +24,15 @@ final class RowFormat {
 
   private final List<Integer> all;
 
+  /// What begins each [ChangeableTable#VERSION]: in a partition, its number.
+  private final byte[] tag;
+
   RowFormat(TableDescription table) {
     this.columns = table.columns();
+    this.tag =
+        table.definition().isPartition()
+            ? new TupleWriter().integer(table.definition().number()).toBytes()
+            : new byte[0];
     this.isNumbered = table.definition().index(IndexDefinition.ROWS).isEmpty();
     this.positionAt = new int[table.definition().placesUsed()];
     this.all = IntStream.range(0, columns.size()).boxed().toList();
@@ -60,13 +67,26 @@ final class RowFormat {
 
   /// Decodes a value of the column [ChangeableTable#VERSION].
   StoredRow decode(byte[] version) {
-    var in = new TupleReader(version);
+    var in = new TupleReader(version, tag.length);
     Value suffix = Value.wrap(in.bytes());
     return decode(suffix, Value.wrap(in.rest()));
   }
 
-  static Value suffixOf(byte[] version) {
-    return Value.wrap(new TupleReader(version).bytes());
+  Value suffixOf(byte[] version) {
+    return Value.wrap(new TupleReader(version, tag.length).bytes());
+  }
+
+  /// Returns the number of the partition that has a row.
+  static long partitionOf(byte[] version) {
+    return new TupleReader(version).integer();
+  }
+
+  byte[] version(Value suffix, Value bytes) {
+    return new TupleWriter()
+        .raw(tag)
+        .bytes(suffix.unsafeBytes())
+        .raw(bytes.unsafeBytes())
+        .toBytes();
   }
 
   /// Decodes some columns of rows, and skips the others.
@@ -107,8 +127,7 @@ final class RowFormat {
         }
       }
       if (versionIndex >= 0) {
-        row[versionIndex] =
-            new TupleWriter().bytes(suffix.unsafeBytes()).raw(bytes.unsafeBytes()).toBytes();
+        row[versionIndex] = version(suffix, bytes);
       }
       return row;
     }

@@ -133,7 +133,7 @@ public final class RowRules {
     generated.forEach((position, value) -> row[position] = value.evaluate(row, frame));
   }
 
-  /// Checks NOT NULL and CHECK constraints, in PostgreSQL's order.
+  /// Checks NOT NULL, CHECK constraints and the bound of a partition, in PostgreSQL's order.
   void check(@Nullable Object[] row, Frame frame) {
     check(row, frame, Set.of());
   }
@@ -157,5 +157,8 @@ public final class RowRules {
             throw new Violations(table, frame.context()).failedCheck(name, row);
           }
         });
+    if (!table.partitions().map(all -> all.admits(row, frame.context())).orElse(true)) {
+      throw new Violations(table, frame.context()).outOfBounds(row);
+    }
   }
 }

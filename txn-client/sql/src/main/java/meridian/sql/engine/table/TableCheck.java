@@ -20,6 +20,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import meridian.txn.Entry;
 
@@ -67,6 +68,12 @@ public final class TableCheck {
       KeyDoubt.constraintsOf(definition).stream()
           .filter(one -> !SchemaChangeGuards.isGuard(one.name()))
           .forEach(this::checkKey);
+      definition.constraints(ConstraintDefinition.ForeignKey.class).stream()
+          .filter(
+              key ->
+                  !SchemaChangeGuards.isGuard(key.name())
+                      && context.catalog().table(key.parent()).isPartitioned())
+          .forEach(this::checkPartitionedParent);
     }
     if (definition.placement() instanceof Placement.Copies copies) {
       checkCopies(copies);
@@ -119,6 +126,22 @@ public final class TableCheck {
                                         .error(context)
                                         .part(SqlError.Part.DETAIL)
                                         .orElseThrow()))));
+  }
+
+  /// It reports only the first row without a parent.
+  private void checkPartitionedParent(ConstraintDefinition.ForeignKey key) {
+    var stored = new Backfill(table, context);
+    try {
+      stored.forEachPage(Batches.SIZE, page -> stored.checkForeignKey(key, page));
+    } catch (SqlError failed) {
+      if (!failed.state().equals(SqlState.FOREIGN_KEY_VIOLATION.code())) {
+        throw failed;
+      }
+      problems.add(
+          new Problem(
+              TableDescription.shownName(key.name()),
+              failed.part(SqlError.Part.DETAIL).orElseThrow()));
+    }
   }
 
   private void checkEntries(StoredIndex index, List<Entry> page, RowCheck check) {

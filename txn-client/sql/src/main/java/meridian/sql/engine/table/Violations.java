@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The errors for a table's constraints. They have PostgreSQL's texts and fields, from which
 /// frameworks learn the constraint and the key.
-record Violations(TableDescription table, Context context) {
+public record Violations(TableDescription table, Context context) {
   /// The most characters of a value in the description of a whole row.
   private static final int SHOWN_CHARS_MAX = 64;
 
@@ -64,6 +64,20 @@ record Violations(TableDescription table, Context context) {
                 table.name(), name),
             "%s is not present in table \"%s\".".formatted(key(fields, key), parent.name()))
         .with(SqlError.Part.CONSTRAINT, name);
+  }
+
+  public SqlError outOfBounds(@Nullable Object[] row) {
+    return ofTable(
+        SqlState.CHECK_VIOLATION.error(
+            "new row for relation \"%s\" violates partition constraint", table.name()),
+        failing(row));
+  }
+
+  public SqlError noPartition(@Nullable Object[] row) {
+    return ofTable(
+        SqlState.CHECK_VIOLATION.error(
+            "no partition of relation \"%s\" found for row", table.name()),
+        failing(row));
   }
 
   SqlError partlyNull(String name) {

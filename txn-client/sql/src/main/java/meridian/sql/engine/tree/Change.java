@@ -41,7 +41,8 @@ public record Change(
 
   /// ON CONFLICT.
   ///
-  /// @param indexes the numbers of the unique indexes whose conflicts it handles
+  /// @param indexes the numbers of the unique indexes whose conflicts it handles; in a partitioned
+  ///   table, none stands for all
   /// @param update empty for DO NOTHING
   public record Conflict(List<Integer> indexes, Optional<Upsert> update) {}
 

@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// @param rowType the table's name and its visible columns
 /// @param columns the visible columns, followed by the hidden ones of an unfinished schema change
 /// @param rules what only changes need. If it fails, the table can still be read.
+/// @param partitions present if it is partitioned, or a partition
 public record TableDescription(
     TableDefinition definition,
     String schema,
     RecordType rowType,
     List<Column> columns,
-    Supplier<Rules> rules) {
+    Supplier<Rules> rules,
+    Optional<Partitions> partitions) {
 
   /// A column, whose type and modifier decide its encoding.
   public record Column(ColumnDefinition stored, Field field) {}

@@ -41,6 +41,7 @@ public interface SystemObjects {
     VIEW,
     RULE,
     TRIGGER,
+    PARTITION_KEY,
     FUNCTION,
     ARGUMENTS,
     /// The arguments without their defaults.
@@ -74,6 +75,9 @@ public interface SystemObjects {
 
   /// Returns the qualified name of the sequence that a column owns.
   Optional<String> ownedSequence(int relation, String column);
+
+  /// Returns a partition or a partitioned relation, and the relations above it. Any other has none.
+  List<Integer> ancestors(int relation);
 
   /// Returns the number of the sequence that has an oid, or fails.
   long sequence(int oid);

@@ -8,7 +8,7 @@ pg_user
 pg_tables
   select nspname schemaname, relname tablename, pg_get_userbyid(relowner) tableowner, spcname as tablespace,
     relhasindex hasindexes, relhasrules hasrules, relhastriggers hastriggers, relrowsecurity rowsecurity
-  from pg_class join pg_namespace n on n.oid = relnamespace left join pg_tablespace t on t.oid = reltablespace where relkind = 'r'
+  from pg_class join pg_namespace n on n.oid = relnamespace left join pg_tablespace t on t.oid = reltablespace where relkind in ('r', 'p')
 
 pg_views
   select nspname schemaname, relname viewname, pg_get_userbyid(relowner) viewowner, pg_get_viewdef(c.oid) definition
@@ -32,7 +32,7 @@ pg_sequences
 -- Clients read the statistics views for their names. The counters are unknown.
 pg_stat_all_tables
   select c.oid relid, nspname schemaname, relname from pg_class c join pg_namespace n on n.oid = relnamespace
-  where relkind in ('r', 'm')
+  where relkind in ('r', 'p', 'm')
 pg_stat_user_tables select * from pg_stat_all_tables where schemaname <> 'pg_catalog'
 pg_statio_all_tables select relid, schemaname, relname from pg_stat_all_tables
 pg_statio_user_tables select relid, schemaname, relname from pg_stat_user_tables
@@ -48,9 +48,9 @@ information_schema.schemata
 
 information_schema.tables
   select current_database() table_catalog, nspname table_schema, relname table_name,
-    case when relpersistence = 't' then 'LOCAL TEMPORARY' when relkind = 'r' then 'BASE TABLE' else 'VIEW' end table_type,
-    case when relkind = 'r' and nspname <> 'pg_catalog' then 'YES' else 'NO' end is_insertable_into, 'NO' is_typed
-  from pg_class join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'v')
+    case when relpersistence = 't' then 'LOCAL TEMPORARY' when relkind in ('r', 'p') then 'BASE TABLE' else 'VIEW' end table_type,
+    case when relkind in ('r', 'p') and nspname <> 'pg_catalog' then 'YES' else 'NO' end is_insertable_into, 'NO' is_typed
+  from pg_class join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'p', 'v')
 
 information_schema.views
   select current_database() table_catalog, schemaname table_schema, viewname table_name, definition view_definition,
@@ -75,7 +75,7 @@ information_schema.columns
     seqstart identity_start, seqincrement identity_increment, seqmax identity_maximum, seqmin identity_minimum,
     'NO' identity_cycle, case attgenerated when '' then 'NEVER' else 'ALWAYS' end is_generated,
     case when attgenerated <> '' then adbin end generation_expression,
-    case relkind when 'r' then 'YES' else 'NO' end is_updatable
+    case when relkind in ('r', 'p') then 'YES' else 'NO' end is_updatable
   from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
     left join pg_type d on d.oid = atttypid and d.typtype = 'd' left join pg_namespace dn on dn.oid = d.typnamespace
     left join pg_type t on t.oid = coalesce(d.typbasetype, atttypid) left join pg_namespace tn on tn.oid = t.typnamespace
@@ -83,7 +83,7 @@ information_schema.columns
     left join pg_depend on refobjid = attrelid and refobjsubid = attnum and deptype = 'i'
       and classid = 1259
     left join pg_sequence on seqrelid = objid
-  where relkind in ('r', 'v')
+  where relkind in ('r', 'p', 'v')
 
 information_schema.domains
   select current_database() domain_catalog, nspname domain_schema, d.typname domain_name, format_type(t.oid, null) data_type,
@@ -134,7 +134,7 @@ information_schema.table_constraints
   select current_database(), nspname, concat_ws('_', n.oid, c.oid, attnum, 'not_null'), current_database(), nspname, relname,
     'CHECK', 'NO', 'NO', 'YES', null
   from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
-  where attnotnull and relkind = 'r'
+  where attnotnull and relkind in ('r', 'p')
 
 information_schema.check_constraints
   select current_database() constraint_catalog, nspname constraint_schema, conname constraint_name,
@@ -143,7 +143,7 @@ information_schema.check_constraints
   union all
   select current_database(), nspname, concat_ws('_', n.oid, c.oid, attnum, 'not_null'), attname || ' IS NOT NULL'
   from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
-  where attnotnull and relkind = 'r'
+  where attnotnull and relkind in ('r', 'p')
 
 information_schema.key_column_usage
   select current_database() constraint_catalog, schemaname constraint_schema, conname constraint_name,
@@ -181,7 +181,7 @@ information_schema.view_table_usage
     current_database() table_catalog, tn.nspname table_schema, t.relname table_name
   from pg_rewrite r join pg_class v on v.oid = ev_class join pg_namespace vn on vn.oid = v.relnamespace
     join pg_depend on classid = 2618 and objid = r.oid and deptype = 'n'
-    join pg_class t on t.oid = refobjid and t.relkind in ('r', 'v') join pg_namespace tn on tn.oid = t.relnamespace
+    join pg_class t on t.oid = refobjid and t.relkind in ('r', 'p', 'v') join pg_namespace tn on tn.oid = t.relnamespace
   where v.relkind = 'v'
 
 

@@ -1,0 +1,268 @@
+package meridian.sql.engine.define;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.PartitionTree;
+import meridian.sql.catalog.Partitioning;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.schema.NeutralContext;
+import meridian.sql.engine.schema.Normalizer;
+import meridian.sql.engine.schema.PartitionBounds;
+import meridian.sql.engine.schema.RowExpression;
+import meridian.sql.engine.schema.TableRules;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.Ascii;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.PartitionClause;
+import meridian.sql.syntax.SchemaStatement;
+import meridian.sql.syntax.SqlError;
+
+/// Gives tables their partition keys, and attaches and detaches partitions.
+record PartitionEdits(Draft draft) {
+  private static final int TERMS_MAX = 32;
+
+  void setKey(long number, PartitionClause.Key key) {
+    if (key.terms().size() > TERMS_MAX) {
+      throw SqlState.TOO_MANY_COLUMNS.error(
+          "cannot partition using more than %d columns", TERMS_MAX);
+    }
+    if (key.strategy() == PartitionClause.Strategy.LIST && key.terms().size() > 1) {
+      throw SqlState.INVALID_OBJECT_DEFINITION.error(
+          "cannot use \"list\" partition strategy with more than one column");
+    }
+    List<String> terms =
+        key.terms().stream()
+            .map(sql -> term(draft.description(number), sql, key.strategy()))
+            .toList();
+    draft.edit(
+        number,
+        table ->
+            table.with(
+                new Partitioning(
+                    Optional.of(new Partitioning.Key(key.strategy(), terms)),
+                    table.partitioning().bound())));
+  }
+
+  private String term(TableDescription table, String sql, PartitionClause.Strategy strategy) {
+    Normalizer.Expression term =
+        draft.normalizer().expression(sql, List.of(TableRules.row(table)), Optional.empty());
+    Scalar value = term.value();
+    Columns.requireImmutable(value, "partition key expression");
+    if (Scalars.columns(value).isEmpty()
+        || Scalars.columns(value).stream()
+            .anyMatch(
+                position ->
+                    table.columns().get(position).stored().filling()
+                        instanceof ColumnDefinition.Filling.Generated)) {
+      throw SqlState.INVALID_OBJECT_DEFINITION.error(
+          "cannot use a constant or a generated column in partition key");
+    }
+    var field = new Field("partition key", value.type(), value.modifier());
+    Columns.requireConcrete(field);
+    new Indexes(draft).checkKeys(List.of(field));
+    if (strategy == PartitionClause.Strategy.HASH && !PartitionBounds.canHash(value.type())) {
+      throw SqlError.unsupported(
+          "partitioning by the hash of type " + value.type(), "use an integer, a text or a UUID");
+    }
+    return term.stored();
+  }
+
+  TableDefinition partitioned(List<String> name) {
+    TableDefinition table = draft.lookup().table(name);
+    if (!table.isPartitioned()) {
+      throw SqlState.INVALID_OBJECT_DEFINITION.error(
+          "table \"%s\" is not partitioned", table.name());
+    }
+    return table;
+  }
+
+  void apply(SchemaStatement.Attach statement) {
+    draft
+        .lookup()
+        .optional(statement.ifExists(), () -> partitioned(statement.parent()))
+        .ifPresent(
+            parent -> {
+              TableDefinition table = draft.lookup().table(statement.partition());
+              draft.requireSettled(parent, "ALTER TABLE");
+              statement
+                  .bound()
+                  .ifPresentOrElse(
+                      bound -> {
+                        checkFit(parent, table);
+                        attach(parent, table, bound);
+                      },
+                      () -> detach(parent, table));
+            });
+  }
+
+  private void checkFit(TableDefinition parent, TableDefinition table) {
+    if (table.isPartition()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is already a partition", table.name());
+    }
+    if (draft.tree().family(table).contains(parent)) {
+      throw SqlState.DUPLICATE_TABLE.error("circular inheritance not allowed");
+    }
+    if (table.visibleColumns().size() != parent.visibleColumns().size()
+        || !parent.visibleColumns().stream()
+            .allMatch(
+                column ->
+                    Lookup.findColumn(table, column.name())
+                        .filter(own -> fits(column, own))
+                        .isPresent())) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "table \"%s\" must have exactly the columns of \"%s\", with their types, NOT NULL and generated values",
+          table.name(), parent.name());
+    }
+    for (ConstraintDefinition one : PartitionTree.constraints(parent)) {
+      if (one instanceof ConstraintDefinition.Check check
+          && !(PartitionTree.copyOf(parent, check, table).orElse(null)
+                  instanceof ConstraintDefinition.Check own
+              && Inheritance.areSame(draft, check, own)
+              && (own.isValid() || !check.isValid()))) {
+        throw SqlState.DATATYPE_MISMATCH.error(
+            "child table is missing constraint \"%s\", or defines it differently", Names.of(check));
+      }
+    }
+  }
+
+  private boolean fits(ColumnDefinition wanted, ColumnDefinition own) {
+    return draft.catalog().field(wanted).equals(draft.catalog().field(own))
+        && (wanted.isNullable() || !own.isNullable())
+        && (!(wanted.filling() instanceof ColumnDefinition.Filling.Generated)
+            || wanted.filling().equals(own.filling()));
+  }
+
+  void attach(TableDefinition parent, TableDefinition table, PartitionClause.Bound written) {
+    if (parent.isTemporary() != table.isTemporary()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "a partition must be temporary if and only if its parent is");
+    }
+    var bounds = new PartitionBounds(draft.catalog(), parent);
+    var bound =
+        new Partitioning.Bound(
+            parent.number(), data(parent.partitioning().key().orElseThrow(), written, bounds));
+    bounds.checkNew(table.name(), bound);
+    // The default partition loses the rows that the new one admits.
+    Stream.concat(
+            Stream.of(table),
+            draft.tree().children(parent).stream()
+                .filter(one -> one.partitioning().bound().orElseThrow().isDefault()))
+        .flatMap(one -> draft.tree().leaves(one).stream())
+        .filter(leaf -> draft.before.stored().table(leaf.number()).isPresent())
+        .forEach(leaf -> draft.rechecked.add(new Part.Whole(leaf.number())));
+    draft.put(table.with(table.partitioning().with(Optional.of(bound))));
+  }
+
+  private List<Partitioning.Datum> data(
+      Partitioning.Key key, PartitionClause.Bound written, PartitionBounds bounds) {
+    PartitionClause.Strategy strategy = key.strategy();
+    if (!written
+        .strategy()
+        .map(strategy::equals)
+        .orElse(strategy != PartitionClause.Strategy.HASH)) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "invalid bound specification for a %s partition", Ascii.toLowerCase(strategy.name()));
+    }
+    int width = key.terms().size();
+    boolean isRange = written.strategy().equals(Optional.of(PartitionClause.Strategy.RANGE));
+    if (isRange && (written.first().size() != width || written.second().size() != width)) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "FROM and TO must specify exactly one value per partitioning column");
+    }
+    var data = new ArrayList<Partitioning.Datum>();
+    for (Expr value : Relation.concat(written.first(), written.second())) {
+      Partitioning.Datum datum = datum(value, bounds.fieldAt(data.size()), isRange);
+      if (isRange
+          && data.size() % width > 0
+          && data.getLast().infinity() != 0
+          && data.getLast().infinity() != datum.infinity()) {
+        throw SqlState.DATATYPE_MISMATCH.error(
+            "every bound following MINVALUE or MAXVALUE must be the same");
+      }
+      data.add(datum);
+    }
+    if (strategy == PartitionClause.Strategy.HASH
+        && Integer.parseInt(data.getLast().text().orElseThrow())
+            >= Integer.parseInt(data.getFirst().text().orElseThrow())) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "remainder for hash partition must be less than modulus");
+    }
+    return strategy == PartitionClause.Strategy.LIST ? data.stream().distinct().toList() : data;
+  }
+
+  private Partitioning.Datum datum(Expr written, Field key, boolean isRange) {
+    if (written instanceof Expr.Name(_, List<String> name)) {
+      if (!isRange || !(name.equals(List.of("minvalue")) || name.equals(List.of("maxvalue")))) {
+        throw SqlState.FEATURE_NOT_SUPPORTED.error(
+            "cannot use column reference in partition bound expression");
+      }
+      return new Partitioning.Datum(name.getFirst().equals("minvalue") ? -1 : 1, Optional.empty());
+    }
+    Object value =
+        new RowExpression(draft.binder().expression(written, List.of(), key), List.of())
+            .evaluate(Frame.NO_ROW, draft.context);
+    if (value == null && isRange) {
+      throw SqlState.INVALID_OBJECT_DEFINITION.error("cannot specify NULL in range bound");
+    }
+    return new Partitioning.Datum(
+        0,
+        Optional.ofNullable(value)
+            .map(one -> key.type().erased().format(one, NeutralContext.INSTANCE)));
+  }
+
+  /// The table keeps its copies of the indexes and constraints, but not those of the triggers.
+  private void detach(TableDefinition parent, TableDefinition table) {
+    if (!table.partitioning().parent().equals(Optional.of(parent.number()))) {
+      throw SqlState.UNDEFINED_TABLE.error(
+          "relation \"%s\" is not a partition of relation \"%s\"", table.name(), parent.name());
+    }
+    List<Long> referenced =
+        draft.tree().ancestors(table).stream().map(TableDefinition::number).toList();
+    List<Part> triggers =
+        draft.lookup().triggers(table).stream()
+            .filter(one -> draft.tree().original(table, one).isPresent())
+            .<Part>map(one -> new Part.Whole(one.number()))
+            .toList();
+    for (TableDefinition child : draft.stored().all(TableDefinition.class)) {
+      child.constraints(ConstraintDefinition.ForeignKey.class).stream()
+          .filter(key -> referenced.contains(key.parent()))
+          .forEach(key -> draft.rechecked.add(new Part.Constraint(child.number(), key.name())));
+    }
+    draft.put(table.with(table.partitioning().with(Optional.empty())));
+    new Drops(draft).drop(triggers, false);
+  }
+
+  /// An index that is equivalent to its parent's is attached already, so this only checks that.
+  void apply(SchemaStatement.AttachIndex statement) {
+    Names.Entry parent = draft.lookup().relation(statement.parent(), SchemaStatement.Kind.INDEX);
+    Names.Entry child = draft.lookup().relation(statement.partition());
+    var table = (TableDefinition) parent.definition();
+    if (!table.isPartitioned() || child.index().isEmpty()) {
+      throw SqlState.INVALID_OBJECT_DEFINITION.error(
+          "ATTACH PARTITION needs a partitioned index and an index");
+    }
+    if (!draft.tree().children(table).contains(child.definition())) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "index \"%s\" is not an index on any partition of table \"%s\"",
+          child.name().name(), table.name());
+    }
+    if (!PartitionTree.copyOf(
+            table, parent.index().orElseThrow(), (TableDefinition) child.definition())
+        .equals(child.index())) {
+      throw SqlState.INVALID_OBJECT_DEFINITION.error(
+          "cannot attach index \"%s\" as a partition of index \"%s\"",
+          child.name().name(), parent.name().name());
+    }
+  }
+}
