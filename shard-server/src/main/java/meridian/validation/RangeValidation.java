@@ -35,9 +35,13 @@ public final class RangeValidation {
   public RangeValidation(TxnPart part, WorkLimits budgets) {
     this.budgets = budgets;
     this.ranges =
-        Loops.any(part.reads(), read -> !read.range().isPoint())
-            ? part.reads().stream().filter(read -> !read.range().isPoint()).toList()
+        Loops.any(part.reads(), RangeValidation::needsScan)
+            ? part.reads().stream().filter(RangeValidation::needsScan).toList()
             : List.of();
+  }
+
+  private static boolean needsScan(Observed read) {
+    return !read.range().isPoint();
   }
 
   public boolean isDone() {

@@ -21,6 +21,7 @@ import meridian.entry.Command;
 import meridian.entry.LogEntry;
 import meridian.model.Isolation;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -73,13 +74,17 @@ class CostsTest {
             case CoordinatorMessage.MapReply m -> 0;
             case ParticipantMessage m -> 1;
             case CoordinatorMessage m -> 1;
-            // Whether two entries share a message depends on jitter, so each counts as one.
-            case PaxosMessage.Accept m -> m.entries().stream().filter(this::counts).count();
+            // Jitter decides whether two commands share a message or a slot, so each counts as one.
+            case PaxosMessage.Accept m -> Loops.sum(m.entries(), this::commands);
             default -> 0;
           };
       if (ThreeRegions.region(from) != ThreeRegions.region(to)) {
         messages += count;
       }
+    }
+
+    private long commands(LogEntry entry) {
+      return entry.unbatched().stream().filter(this::counts).count();
     }
 
     private boolean counts(LogEntry entry) {
@@ -91,7 +96,7 @@ class CostsTest {
     @Override
     public void durable(NodeId machine, List<LogWrite> batch) {
       for (LogWrite write : batch) {
-        records += write instanceof LogWrite.Append append && counts(append.entry()) ? 1 : 0;
+        records += write instanceof LogWrite.Append append ? commands(append.entry()) : 0;
       }
     }
 
