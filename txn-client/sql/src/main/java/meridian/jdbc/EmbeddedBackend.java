@@ -9,11 +9,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.sql.copy.ClientEncoding;
 import meridian.sql.engine.session.Session;
 import meridian.sql.protocol.Backend;
 import meridian.sql.protocol.FatalError;
+import meridian.sql.protocol.FrontendMessage;
 import meridian.sql.protocol.StartupPacket;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +103,20 @@ final class EmbeddedBackend {
 
   Session session() {
     return Objects.requireNonNull(backend).session();
+  }
+
+  /// See [Backend#expectBatch].
+  void expectBatch(Supplier<Stream<FrontendMessage.Bind>> later) {
+    Objects.requireNonNull(backend).expectBatch(later);
+  }
+
+  void endBatch() {
+    lock.lock();
+    try {
+      Objects.requireNonNull(backend).endBatch();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// @param limit for each statement from now on, or zero for none

@@ -19,7 +19,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import meridian.sql.engine.session.InsertBatch;
 import meridian.sql.syntax.Lexer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.Field;
@@ -159,10 +158,11 @@ final class Executor implements Proxies.Handler {
     boolean keepsReturned = keepsReturned(queries[0], flags);
     int adapted = keepsReturned ? withRows(each) : each;
     long startNanos = System.nanoTime();
+    var binds = new BatchBinds(queries, values);
     Recording recording;
     do {
       recording = new Recording();
-      attempt(execution, queries, values, recording, adapted, isOwnTransaction);
+      attempt(execution, queries, values, binds, recording, adapted, isOwnTransaction);
     } while (isOwnTransaction
         && recording.failure != null
         && "40001".equals(recording.failure.getSQLState())
@@ -180,11 +180,12 @@ final class Executor implements Proxies.Handler {
       Execution execution,
       Query[] queries,
       @Nullable ParameterList[] values,
+      BatchBinds binds,
       Recording recording,
       int flags,
       boolean isOwnTransaction)
       throws SQLException {
-    InsertBatch inserts = backend.session().inserts();
+
     try {
       for (Query query : new LinkedHashSet<>(List.of(queries))) {
         checkFitsBatch(query);
@@ -195,7 +196,8 @@ final class Executor implements Proxies.Handler {
       for (int i = 0; i < queries.length; i++) {
         Query query = queries[i];
         ParameterList one = values[i];
-        inserts.expectMore(i + 1 < queries.length);
+        int current = i;
+        backend.expectBatch(() -> binds.after(current));
         timed(execution, () -> protocol.execute(query, one, recording, 0, 0, flags, false));
       }
       if (isOwnTransaction) {
@@ -203,14 +205,13 @@ final class Executor implements Proxies.Handler {
       }
     } catch (SQLException error) {
       recording.failure = error;
-      int count = recording.events.size();
-      recording.events.subList(Math.max(0, count - inserts.withdrawn()), count).clear();
-      inserts.expectMore(false);
       if (isOwnTransaction
           && !protocol.isClosed()
           && protocol.getTransactionState() != TransactionState.IDLE) {
         command("ROLLBACK");
       }
+    } finally {
+      backend.endBatch();
     }
   }
 

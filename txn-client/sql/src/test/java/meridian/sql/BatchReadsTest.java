@@ -9,14 +9,19 @@ import java.sql.BatchUpdateException;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.sql.Types;
+import java.time.LocalDate;
+import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that a statement in a batch finds, through a secondary index, the rows that earlier
-/// statements inserted, and that plain inserts share their round trips.
+/// statements inserted, and that changes share their round trips.
 class BatchReadsTest extends Cases {
   @BeforeEach
   void create() throws SQLException {
@@ -55,7 +60,69 @@ class BatchReadsTest extends Cases {
     local.resetRequests();
     int[] counts = insertAll("insert into child(code, parent) values (?, 1)", 1_000, i -> i);
     assertEquals(1_000, IntStream.of(counts).sum());
+    assertFewRequests();
+    gives("1000", "select count(*) from child where id = code + 1");
+    isIntact("child");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "update t set n = n + 1 where id = ? + 1",
+        "update t set name = name || 'x' where name = 'n' || ?",
+        "delete from t where id = ? + 1 returning name",
+        "insert into t(id, n) values (? + 200, 0) on conflict (id) do update set n = t.n + 1",
+        "insert into child(parent) values (? + 1) returning id"
+      })
+  void otherChangesTakeFewRoundsToo(String sql) throws SQLException {
+    run(
+        "insert into t(name, n) select 'n' || i, 0 from generate_series(0, 399) i",
+        "create table child(id serial primary key, parent int references t)",
+        "create index on child(parent)",
+        "analyze t",
+        "select from t, child");
+    local.resetRequests();
+    assertEquals(
+        400, IntStream.of(insertAll(sql, 400, i -> i)).filter(count -> count == 1).count());
+    assertFewRequests();
+    isIntact("t");
+  }
+
+  @Test
+  void eachEntryHasItsOwnCountAndRowsAndSeesTheEarlierOnes() throws SQLException {
+    run("insert into t(n) values (0), (0)");
+    try (var update =
+        c.prepareStatement("update t set n = n + 1 where id = ?", new String[] {"id", "n"})) {
+      for (int id : new int[] {1, 3, 2, 1}) {
+        update.setInt(1, id);
+        update.addBatch();
+      }
+      assertArrayEquals(new int[] {1, 0, 1, 1}, update.executeBatch());
+      assertEquals(List.of("1 1", "2 1", "1 2"), Local.rows(update.getGeneratedKeys()));
+    }
+  }
+
+  @Test
+  void everyKindOfParameterArrivesUnchanged() throws SQLException {
+    run("create table kinds(n bigint, s text, b bytea, d date)");
+    try (var insert = c.prepareStatement("insert into kinds values (?, ?, ?, ?)")) {
+      for (int i = 0; i < 4; i++) {
+        insert.setObject(1, i == 2 ? null : (long) i, Types.BIGINT);
+        insert.setString(2, i == 1 ? null : "é" + i);
+        insert.setBytes(3, new byte[] {0, (byte) i});
+        insert.setObject(4, i == 3 ? "2000-01-04" : LocalDate.of(2000, 1, i + 1));
+        insert.addBatch();
+      }
+      insert.executeBatch();
+    }
+    gives(
+        "0 é0 0000 2000-01-01;1 null 0001 2000-01-02;null é2 0002 2000-01-03;3 é3 0003 2000-01-04",
+        "select n, s, encode(b, 'hex'), d from kinds order by d");
+  }
+
+  private void assertFewRequests() {
     String requests = local.requests();
+
     assertTrue(
         Pattern.compile("\\d+")
                 .matcher(requests)
@@ -64,8 +131,6 @@ class BatchReadsTest extends Cases {
                 .sum()
             < 25,
         requests);
-    gives("1000", "select count(*) from child where id = code + 1");
-    isIntact("child");
   }
 
   @Test

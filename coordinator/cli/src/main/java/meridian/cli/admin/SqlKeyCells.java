@@ -7,7 +7,7 @@ import meridian.admin.AdminException;
 import meridian.admin.Routes;
 import meridian.admin.SqlRequest;
 import meridian.admin.client.AdminClient;
-import meridian.sql.catalog.SqlKeyNames;
+import meridian.sql.engine.recorded.SqlKeyNames;
 
 /// Shows the SQL keys in a table's cells as `orders(id=1)`.
 final class SqlKeyCells {

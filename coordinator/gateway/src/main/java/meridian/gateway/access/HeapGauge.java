@@ -2,38 +2,45 @@ package meridian.gateway.access;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
+import java.util.OptionalDouble;
 
-/// Reports whether live objects fill more than a given fraction of the heap.
-final class HeapGauge {
-  /// The wait after a forced garbage collection, as a multiple of its duration. This limits such
-  /// collections to a fifth of the time.
-  private static final int PAUSE_FACTOR = 4;
+/// Tells which share of the heap is in use.
+interface HeapGauge {
+  /// Returns the share of the objects that have survived a garbage collection. It is cheap, and
+  /// includes the garbage in the old generation.
+  double survivingShare();
 
-  private final long limitBytes;
-  private long nextCollectionNanos = System.nanoTime();
+  /// Returns the share of the live objects, unless that has been measured too recently.
+  OptionalDouble liveShare();
 
-  HeapGauge(double share) {
-    limitBytes = (long) (share * Runtime.getRuntime().maxMemory());
-  }
+  /// The heap of this process.
+  final class Own implements HeapGauge {
+    /// The wait after a forced garbage collection, as a multiple of its duration. This limits such
+    /// collections to a fifth of the time.
+    private static final int PAUSE_FACTOR = 4;
 
-  boolean isExceeded() {
-    long start = System.nanoTime();
-    if (survivingBytes() < limitBytes || start - nextCollectionNanos < 0) {
-      return false;
+    private long nextCollectionNanos = System.nanoTime();
+
+    @Override
+    public double survivingShare() {
+      long bytes =
+          ManagementFactory.getMemoryPoolMXBeans().stream()
+              .filter(pool -> pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
+              .mapToLong(pool -> pool.getUsage().getUsed())
+              .sum();
+      return (double) bytes / Runtime.getRuntime().maxMemory();
     }
-    System.gc(); // the old generation may be full of an earlier statement's garbage
-    long end = System.nanoTime();
-    // Use a lower threshold here, since a statement just below the limit could fill the heap before
-    // the next forced collection.
-    boolean isExceeded = survivingBytes() >= limitBytes * 0.75;
-    nextCollectionNanos = isExceeded ? end : end + PAUSE_FACTOR * (end - start);
-    return isExceeded;
-  }
 
-  private static long survivingBytes() {
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .filter(pool -> pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
-        .mapToLong(pool -> pool.getUsage().getUsed())
-        .sum();
+    @Override
+    public OptionalDouble liveShare() {
+      long start = System.nanoTime();
+      if (start - nextCollectionNanos < 0) {
+        return OptionalDouble.empty();
+      }
+      System.gc();
+      long end = System.nanoTime();
+      nextCollectionNanos = end + PAUSE_FACTOR * (end - start);
+      return OptionalDouble.of(survivingShare());
+    }
   }
 }

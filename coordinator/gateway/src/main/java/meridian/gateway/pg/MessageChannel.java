@@ -119,6 +119,11 @@ final class MessageChannel implements Channel, AutoCloseable {
     return timed(this::peekType);
   }
 
+  @Override
+  public boolean hasArrived() {
+    return timed(in::available) > 0;
+  }
+
   private int peek() {
     try {
       in.mark(1);

@@ -13,7 +13,6 @@ import meridian.gateway.activity.ActivityView;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.SessionActivity;
 import meridian.sql.engine.session.Session;
-import meridian.sql.engine.session.StatementMemory;
 import meridian.sql.protocol.Backend;
 import meridian.sql.protocol.Channel;
 import meridian.sql.protocol.ErrorReports;
@@ -121,7 +120,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
     return new Backend.Options(
         key,
         InstantSource.system(),
-        StatementMemory.standard(),
+        watch::newMemory,
         server.limits().quota(),
         Map.of(
             "statement_timeout",

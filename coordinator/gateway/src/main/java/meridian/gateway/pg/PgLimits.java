@@ -9,7 +9,8 @@ import meridian.sql.engine.types.SqlState;
 ///
 /// @param login the time for startup, TLS and authentication
 /// @param stall the time for which a client may neither continue its message nor read ours
-/// @param retained the memory for prepared statements, portals and cursors of all connections
+/// @param retained the memory for prepared statements, portals, cursors and incomplete rows of COPY
+///   of all connections
 public record PgLimits(Duration login, Duration stall, MessageBudget retained) {
   /// For the prepared statements of one connection, and for its cursors.
   static final int NAMES_MAX = 1_000;
@@ -26,7 +27,7 @@ public record PgLimits(Duration login, Duration stall, MessageBudget retained) {
     MessageBudget.Reservation memory = retained.reserve();
     if (!memory.grow(bytes)) {
       throw SqlState.OUT_OF_MEMORY.error(
-          "the prepared statements and cursors of this gateway exceed %d MiB: close some, or increase its heap",
+          "the prepared statements, cursors and incomplete rows of COPY in this gateway exceed %d MiB: close some, or increase its heap",
           retained.limitBytes() >> 20);
     }
     return memory::close;

@@ -4,14 +4,16 @@ import java.time.Duration;
 import java.util.Optional;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.activity.SessionActivity;
+import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.session.Session;
+import meridian.sql.engine.session.StatementMemory;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.protocol.Observer;
 import meridian.sql.syntax.SqlError;
 
 /// Reports the statements of one connection to its [SessionActivity], and registers each with the
 /// [HeapWatchdog].
-final class StatementWatch implements Observer {
+final class StatementWatch implements Observer, HeapWatchdog.Usage {
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   private final SessionActivity activity;
@@ -20,15 +22,24 @@ final class StatementWatch implements Observer {
   private volatile Optional<Session> session = Optional.empty();
   private volatile Optional<HeapWatchdog.Running> running = Optional.empty();
 
+  private volatile Optional<Memory> memory = Optional.empty();
+
   StatementWatch(SessionActivity activity, HeapWatchdog heap) {
     this.activity = activity;
     this.heap = heap;
   }
 
+  /// Returns the memory for a run of the present statement.
+  Memory newMemory() {
+    Memory next = StatementMemory.standard().get();
+    memory = Optional.of(next);
+    return next;
+  }
+
   @Override
   public void begin(Phase phase, String sql) {
     activity.begin(phase, sql);
-    running = Optional.of(heap.register(this::stop));
+    running = Optional.of(heap.register(this::stop, this));
   }
 
   @Override
@@ -45,6 +56,7 @@ final class StatementWatch implements Observer {
   public void end(Optional<SqlError> failure) {
     running.ifPresent(HeapWatchdog.Running::close);
     running = Optional.empty();
+    memory = Optional.empty();
     grace.clear();
     activity.end(failure.map(SqlError::state));
   }
@@ -58,6 +70,16 @@ final class StatementWatch implements Observer {
   }
 
   // --- for other threads ---
+
+  @Override
+  public long heldBytes() {
+    return memory.map(Memory::heldBytes).orElse(0L);
+  }
+
+  @Override
+  public boolean hasSpilled() {
+    return memory.filter(Memory::hasSpilled).isPresent();
+  }
 
   void cancel() {
     running.ifPresent(HeapWatchdog.Running::cancel);

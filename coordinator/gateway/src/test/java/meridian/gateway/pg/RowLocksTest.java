@@ -323,6 +323,17 @@ class RowLocksTest {
   }
 
   @Test
+  void aHandlerCatchesTheLockTimeoutOfAChange() throws Exception {
+    each(first, "begin", "select from t where k = 7 for update");
+    each(
+        second,
+        "set lock_timeout = '50ms'",
+        "do $$ begin update t set v = 1 where k = 7; exception when lock_not_available then update t set v = 2 where k = 6; end $$");
+    each(first, "commit");
+    assertEquals("6 2", rows(second, "select k || ' ' || v from t where v > 0"));
+  }
+
+  @Test
   void aLockingQueryCanDependOnAnother() throws Exception {
     String query =
         "select k from t where k = (select id from job order by id limit 1 for update skip locked) ";

@@ -26,8 +26,8 @@ import meridian.rights.User;
 import meridian.server.monitor.SqlSchemaCache;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.catalog.SqlKeyNames;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.recorded.SqlKeyNames;
 import meridian.sql.engine.schema.Names;
 import meridian.txn.Entry;
 

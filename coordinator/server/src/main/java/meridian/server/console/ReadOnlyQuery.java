@@ -67,6 +67,7 @@ final class ReadOnlyQuery {
             "console",
             0,
             InstantSource.system(),
+            Thread::sleep,
             StatementMemory.standard(),
             Quota.UNLIMITED,
             _ -> {}));

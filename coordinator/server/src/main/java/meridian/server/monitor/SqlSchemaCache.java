@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.SqlKeyNames;
+import meridian.sql.engine.recorded.SqlKeyNames;
 
 /// A node's copy of the SQL schema, for naming keys. It is read on demand and in the background, so
 /// that statistics stay available while the schema's shard is not. Thread-safe.

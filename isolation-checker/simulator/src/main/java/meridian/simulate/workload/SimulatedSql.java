@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import meridian.client.Database;
@@ -42,6 +43,10 @@ public final class SimulatedSql {
                 "simulator",
                 1,
                 () -> Instant.EPOCH.plusNanos(1_000 * micros.getAsLong()),
+                time -> {
+                  long end = micros.getAsLong() + TimeUnit.MICROSECONDS.convert(time);
+                  thread.beforeWaiting(() -> micros.getAsLong() >= end);
+                },
                 () -> new Memory(MEMORY_BYTES),
                 Quota.UNLIMITED,
                 _ -> {}));

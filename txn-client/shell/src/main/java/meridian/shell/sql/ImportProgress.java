@@ -120,6 +120,9 @@ final class ImportProgress {
 
   private Optional<String> attempt(Supplier<Optional<String>> work) {
     Optional<String> next = work.get();
+ if (storedProgress.isEmpty() && next.isEmpty()) {
+ return next; // One transaction has imported the whole file, as if before any other import began.
+ }
     if (!stored().equals(storedProgress)) {
       transaction.sql().run("ROLLBACK");
       if (committed().equals(storedProgress)) {

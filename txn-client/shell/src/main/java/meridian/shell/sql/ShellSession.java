@@ -56,6 +56,7 @@ record ShellSession(Database store, DatabaseId database, Session session) {
                 login.user(),
                 0,
                 InstantSource.system(),
+                Thread::sleep,
                 StatementMemory.standard(),
                 Quota.UNLIMITED,
                 notices));
@@ -76,7 +77,7 @@ record ShellSession(Database store, DatabaseId database, Session session) {
     List<Type<?>> types = Collections.nCopies(parameters.length, TEXT);
     try (Portal portal =
         session.execute(
-            session.prepare(session.single(sql), types, false),
+            session.preparer().prepare(session.preparer().single(sql), types, false),
             new ArrayList<@Nullable Object>(Arrays.asList(parameters)))) {
       return portal.result().rows().next(1).stream().findFirst().map(row -> row[0]);
     }

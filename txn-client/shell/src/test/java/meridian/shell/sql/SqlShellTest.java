@@ -414,8 +414,8 @@ class SqlShellTest {
         reply -> false);
     run(".import " + file + " numbers");
     // The import reads the table definitions and its saved progress. COPY checks the table's
-    // stamp, takes a snapshot and reads the keys; then the progress is read, and the rows commit.
-    assertEquals("Read Read " + "Read Read Read Read Commit", String.join(" ", sent.values()));
+    // stamp, takes a snapshot and reads the keys; then the rows commit.
+    assertEquals("Read Read " + "Read Read Read Commit", String.join(" ", sent.values()));
   }
 
   @Test

@@ -3,6 +3,7 @@ package meridian.sql.catalog;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.RegionId;
@@ -204,14 +206,51 @@ public sealed interface Definition {
   }
 
   /// An enum, with its labels in sort order. Rows and indexes store the labels as text.
-  record EnumType(long number, String name, List<String> labels) implements UserType {
+  ///
+  /// @param orders the `enumsortorder` of each label
+  record EnumType(long number, String name, List<String> labels, List<Float> orders)
+      implements UserType {
     public EnumType {
       labels = List.copyOf(labels);
+      orders = List.copyOf(orders);
+    }
+
+    public EnumType(long number, String name, List<String> labels) {
+      this(number, name, labels, counted(labels.size()));
+    }
+
+    private static List<Float> counted(int count) {
+      return IntStream.rangeClosed(1, count).mapToObj(order -> (float) order).toList();
+    }
+
+    boolean hasCountedOrders() {
+      return orders.equals(counted(labels.size()));
+    }
+
+    /// Inserts a label. As in PostgreSQL, all are numbered again if no order lies between its
+    /// neighbors.
+    public EnumType withLabel(int position, String label) {
+      float order;
+      if (position == labels.size()) {
+        order = labels.isEmpty() ? 1 : orders.getLast() + 1;
+      } else if (position == 0) {
+        order = orders.getFirst() - 1;
+      } else {
+        order = (orders.get(position - 1) + orders.get(position)) / 2;
+      }
+      if (orders.contains(order)) {
+        return new EnumType(number, name, labels).withLabel(position, label);
+      }
+      var moreLabels = new ArrayList<>(labels);
+      var moreOrders = new ArrayList<>(orders);
+      moreLabels.add(position, label);
+      moreOrders.add(position, order);
+      return new EnumType(number, name, moreLabels, moreOrders);
     }
 
     @Override
     public UserType identified(long otherNumber, String otherName) {
-      return new EnumType(otherNumber, otherName, labels);
+      return new EnumType(otherNumber, otherName, labels, orders);
     }
   }
 

@@ -87,6 +87,9 @@ final class DefinitionCodec {
       case Definition.EnumType type -> {
         out.text("type " + type.name()).integer(ENUM).text(type.name());
         writeAll(out, type.labels(), out::text);
+        if (!isFormer && !type.hasCountedOrders()) {
+          writeAll(out.integer(DIALECT), type.orders(), order -> out.real(order.floatValue()));
+        }
       }
 
       case Definition.CompositeType type -> {
@@ -387,6 +390,10 @@ final class DefinitionCodec {
   private static Definition withDeclarations(Definition definition, TupleReader in) {
     if (in.isAtEnd()) {
       return definition;
+    }
+    if (definition instanceof Definition.EnumType type) {
+      return new Definition.EnumType(
+          type.number(), type.name(), type.labels(), readAll(in, in::real32));
     }
     if (definition instanceof ViewDefinition view) {
       return view.with(view.columns().stream().map(column -> declaration(in)).toList());

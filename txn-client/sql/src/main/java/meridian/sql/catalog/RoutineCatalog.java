@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import meridian.sql.syntax.Lexer;
 
 /// Answers questions about the functions and triggers of a catalog.
 public record RoutineCatalog(Catalog catalog) {
@@ -57,12 +56,5 @@ public record RoutineCatalog(Catalog catalog) {
       }
     }
     return numbers;
-  }
-
-  /// Whether a text of formats 1 to 4 calls a function.
-  public static boolean calls(String storedSql, Definition.Routine function) {
-    return storedSql.contains(CALL)
-        && Lexer.ofFormer(storedSql).remaining().stream()
-            .anyMatch(token -> token.value().equals(function.signature()));
   }
 }

@@ -68,7 +68,7 @@ public final class SqlKeyLayout {
   }
 
   /// Returns the prefix of the keys of a database's [CatalogIndex].
-  static Key catalogIndex(DatabaseId database) {
+  public static Key catalogIndex(DatabaseId database) {
     return Key.wrap(in(database, 0).beyond().toBytes());
   }
 

@@ -7,8 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
 /// The values of PostgreSQL's `client_encoding`. Apart from UTF-8, each has one byte per character
 /// and includes ASCII, so its data can be converted in chunks of any size.
@@ -46,6 +48,14 @@ public enum ClientEncoding {
   public static final String CHOICES =
       "use UTF8, or a single-byte encoding such as LATIN1 or WIN1252";
 
+  private static final Set<String> MISSING =
+      Token.words(
+          """
+ ABC ALT BIG5 EUCCN EUCJIS2004 EUCJP EUCKR EUCTW GB18030 GBK ISO885910 ISO885914 JOHAB LATIN6 LATIN8
+ MSKANJI MULEINTERNAL SHIFTJIS SHIFTJIS2004 SJIS TCVN TCVN5712 UHC VSCII WIN WIN932 WIN936 WIN949
+ WIN950 WINDOWS932 WINDOWS936 WINDOWS949 WINDOWS950
+ """);
+
   private static final char REPLACEMENT = '\uFFFD';
 
   private final String charsetName;
@@ -63,6 +73,11 @@ public enum ClientEncoding {
 
   public static Optional<ClientEncoding> named(String name) {
     return Stream.of(values()).filter(one -> one.spellings.contains(bare(name))).findFirst();
+  }
+
+  /// Whether only PostgreSQL has an encoding of this name.
+  public static boolean isMissing(String name) {
+    return MISSING.contains(bare(name));
   }
 
   /// PostgreSQL ignores letter case and punctuation in the name of an encoding.

@@ -15,9 +15,6 @@ public final class CopyReader {
   /// The size limit of a row. It fits the store's largest row with every byte escaped.
   private static final int ROW_BYTES_MAX = 5 << 20;
 
-  /// The most data that [#next] needs from its source, to return a row or to refuse it.
-  public static final int LOOKAHEAD_BYTES_MAX = ROW_BYTES_MAX + 3;
-
   private static final int END = -1;
 
   private final CopyFormat format;
@@ -27,6 +24,7 @@ public final class CopyReader {
   private ByteBuffer chunk = ByteBuffer.allocate(0);
   private boolean hasStarted;
   private boolean hasEnded;
+  private boolean hasSeenMarker;
   private int rowBytes;
   private String lineEnd = "";
 
@@ -45,11 +43,17 @@ public final class CopyReader {
     this.nullText = format.nullText().getBytes(UTF_8);
   }
 
+  /// Whether it has read the mark that ends the data.
+  public boolean hasSeenMarker() {
+    return hasSeenMarker;
+  }
+
   /// Returns the fields of the next row, with an empty field for NULL. Returns empty once the
   /// source is exhausted.
   public Optional<List<Optional<byte[]>>> next() {
     rowBytes = 0;
-    List<Optional<byte[]>> row = format.kind() == CopyFormat.Kind.BINARY ? binaryRow() : line();
+    List<Optional<byte[]>> row =
+        hasSeenMarker ? List.of() : format.kind() == CopyFormat.Kind.BINARY ? binaryRow() : line();
     if (row.isEmpty()) {
       skipRest();
       return Optional.empty();
@@ -58,15 +62,20 @@ public final class CopyReader {
     return Optional.of(row);
   }
 
-  /// Skips the first line of text or CSV, which may have any number of fields.
+  /// Skips the first line of text or CSV, which may have any number of fields, or the header of
+  /// binary data.
   public void skipHeader() {
-    if (line().isEmpty()) {
+    rowBytes = 0;
+    if (format.kind() == CopyFormat.Kind.BINARY) {
+      binaryHeader();
+    } else if (line().isEmpty()) {
       skipRest();
     }
   }
 
   /// PostgreSQL ignores whatever follows the marker of a text, such as pg_restore's empty lines.
   private void skipRest() {
+    hasSeenMarker = true;
     while (peek() != END) {
       if (format.kind() == CopyFormat.Kind.BINARY) {
         throw malformed("data after the end-of-copy marker");
@@ -162,14 +171,18 @@ public final class CopyReader {
     return value;
   }
 
+  private void binaryHeader() {
+    byte[] signature = CopyFormat.signature();
+    if (!Arrays.equals(bytes(signature.length), signature) || (int32() >>> 16) != 0) {
+      throw malformed("COPY file signature or flags not recognized");
+    }
+    bytes(int32()); // the header extension
+    hasStarted = true;
+  }
+
   private List<Optional<byte[]>> binaryRow() {
     if (!hasStarted) {
-      hasStarted = true;
-      byte[] signature = CopyFormat.signature();
-      if (!Arrays.equals(bytes(signature.length), signature) || (int32() >>> 16) != 0) {
-        throw malformed("COPY file signature or flags not recognized");
-      }
-      bytes(int32()); // the header extension
+      binaryHeader();
     }
     int count = peek() == END ? -1 : ByteBuffer.wrap(bytes(2)).getShort();
     if (count != -1) {

@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
@@ -24,8 +26,13 @@ import meridian.sql.engine.types.ObjectNameType;
 /// What a statement reads and calls, at any depth.
 final class Dependencies {
   /// The volatile functions that change nothing, so that a query may repeat them.
-  private static final Set<String> HARMLESS =
+  static final Set<String> HARMLESS =
       Set.of("random", "clock_timestamp", "timeofday", "gen_random_uuid", "uuid_generate_v4");
+
+  /// Those, and the one that only draws a value.
+  static final Set<String> DRAWS =
+      Stream.concat(HARMLESS.stream(), Stream.of("nextval"))
+          .collect(Collectors.toUnmodifiableSet());
 
   final Set<KeyValueTable> tables = new LinkedHashSet<>();
   final List<Relation.Scan> scans = new ArrayList<>();
@@ -45,6 +52,10 @@ final class Dependencies {
   boolean locksRows;
 
   final Set<Overload> routines = new LinkedHashSet<>();
+
+  /// The names of the volatile functions that it calls.
+  final Set<String> volatiles = new HashSet<>();
+
   private final Set<NamedQuery> visited = new HashSet<>();
 
   Dependencies(Command command) {
@@ -111,6 +122,9 @@ final class Dependencies {
       readsCatalog |= isRoutine;
       if (isRoutine) {
         routines.add(function);
+      }
+      if (isVolatile) {
+        volatiles.add(function.name());
       }
       hasEffects |= isVolatile && (isRoutine || !HARMLESS.contains(function.name()));
     }

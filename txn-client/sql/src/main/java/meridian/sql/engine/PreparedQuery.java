@@ -2,17 +2,19 @@ package meridian.sql.engine;
 
 import static meridian.sql.engine.types.TextType.TEXT;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Extent;
-import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.bind.Variables;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.change.CommandOperator;
+import meridian.sql.engine.change.KeyedWrite;
+import meridian.sql.engine.change.Series;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.exec.Compiler;
 import meridian.sql.engine.exec.RowCounts;
@@ -20,6 +22,7 @@ import meridian.sql.engine.explain.PlanText;
 import meridian.sql.engine.plan.Estimates;
 import meridian.sql.engine.plan.Planner;
 import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
@@ -49,6 +52,9 @@ public final class PreparedQuery {
   private final boolean readsCatalog;
   private final boolean isOneRequest;
   private final boolean callsVolatileRoutine;
+  private final boolean showsOnlyExistence;
+  private final boolean isPaced;
+  private final Series.Foresight foresight;
   private final long largestTable;
   private final double expectedKeys;
   private final CommandOperator operator;
@@ -88,7 +94,18 @@ public final class PreparedQuery {
             && scans.size() <= 1
             && scans.stream()
                 .allMatch(scan -> scan.access().index().equals(scan.table().indexes().getFirst()));
-    this.operator = new CommandOperator(plan, callsVolatileRoutine, new Compiler());
+    var order = new RowOrder(plan, planned, context);
+    this.isPaced = callsVolatileRoutine || order.isObservable();
+    this.foresight = callsVolatileRoutine ? Series.Foresight.NONE : order.foresight();
+    this.operator = new CommandOperator(plan, isPaced, new Compiler());
+    this.showsOnlyExistence =
+        result().isEmpty()
+            && planned.routines.isEmpty()
+            && Dependencies.DRAWS.containsAll(planned.volatiles)
+            && plan.changes().isEmpty()
+            && plan.main() instanceof Command.Write(var change, _)
+            && !order.mayFireTriggers(change)
+            && (isPlainInsert() || (scans.size() == 1 && KeyedWrite.is(change)));
   }
 
   /// @param parameterTypes the types that the client declares; `unknown` leaves one open
@@ -196,29 +213,15 @@ public final class PreparedQuery {
         && change.table().description().rules().get().triggers().isEmpty();
   }
 
-  /// Whether it either inserts exactly one row or fails, and cannot see the rows that its earlier
-  /// runs have inserted, except as duplicates. Such runs can be [joined][#insertEach].
-  public boolean insertsOneRow() {
-    return isPlainInsert()
-        && dependencies.routines.isEmpty()
-        && result().isEmpty()
-        && plan.main() instanceof Command.Write(var change, _)
-        && isOneRow(change.source())
-        && !refersToItself(change.table().description().definition());
+  /// Whether it inserts computed rows, or changes one row by its key, and its success tells the
+  /// client nothing but that the keys were free, or that the row exists.
+  public boolean showsOnlyExistence() {
+    return showsOnlyExistence;
   }
 
-  private static boolean isOneRow(Relation source) {
-    return source instanceof Relation.Project project
-        ? isOneRow(project.input())
-        : source instanceof Relation.Values values && values.rows().size() == 1;
-  }
-
-  private static boolean refersToItself(TableDefinition table) {
-    return table.constraints().stream()
-        .anyMatch(
-            one ->
-                one instanceof ConstraintDefinition.ForeignKey key
-                    && key.parent() == table.number());
+  /// Whether several executions take fewer round trips if they [run together][#executeEach].
+  public boolean gainsFromSeries() {
+    return explain.isEmpty() && foresight != Series.Foresight.NONE;
   }
 
   private boolean runs() {
@@ -253,14 +256,24 @@ public final class PreparedQuery {
     return start(parameters, _ -> List.of(), context, memory);
   }
 
-  /// Runs a statement that [#insertsOneRow] for each list of parameters, like one statement.
-  public StatementResult insertEach(
-      List<List<@Nullable Object>> parameters, StorageContext context, Memory memory) {
+  /// Runs a change for each list of parameters, as its results are asked for. The rows of a result
+  /// must be read before the next.
+  ///
+  /// @param contexts gives `context` the storage of another command
+  public Iterator<StatementResult> executeEach(
+      List<List<@Nullable Object>> parameters,
+      StorageContext context,
+      Function<Storage, StorageContext> contexts,
+      Memory memory) {
     useDefinitions(context);
-    long count = guarded(() -> operator.runEach(parameters, context, memory));
-    context.countInserts(
-        ((Command.Write) plan.main()).change().table().description().definition(), count);
-    return StatementResult.of("INSERT", count);
+    Series series = operator.series(parameters, context, contexts, memory);
+    var _ =
+        guarded(
+            () -> {
+              series.readAhead(foresight);
+              return series;
+            });
+    return parameters.stream().map(_ -> result(guarded(series::next), context)).iterator();
   }
 
   /// Runs COPY FROM.
@@ -285,7 +298,10 @@ public final class PreparedQuery {
     if (explain.isPresent()) {
       return guarded(() -> explained(explain.get(), parameters, context, memory));
     }
-    CommandOperator.Output output = guarded(() -> operator.run(parameters, input, context, memory));
+    return result(guarded(() -> operator.run(parameters, input, context, memory)), context);
+  }
+
+  private StatementResult result(CommandOperator.Output output, Context context) {
     if (plan.main() instanceof Command.Write(var change, _)
         && change.command().equals("INSERT")
         && context instanceof StorageContext stored) {
@@ -309,7 +325,7 @@ public final class PreparedQuery {
     Optional<RowCounts> counts = how.analyzes() ? Optional.of(new RowCounts()) : Optional.empty();
     counts.ifPresent(
         all ->
-            new CommandOperator(plan, callsVolatileRoutine, new Compiler(all))
+            new CommandOperator(plan, isPaced, new Compiler(all))
                 .run(parameters, _ -> List.of(), context, memory)
                 .rows()
                 .forEach(_ -> {}));

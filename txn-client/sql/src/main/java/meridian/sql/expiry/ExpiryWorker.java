@@ -82,6 +82,7 @@ final class ExpiryWorker implements Runnable {
             "row expiry",
             0,
             InstantSource.system(),
+            Thread::sleep,
             StatementMemory.standard(),
             Quota.UNLIMITED,
             _ -> {}));

@@ -4,15 +4,18 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.coordination.Notification;
 import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.session.Arguments;
 import meridian.sql.engine.session.Portal;
 import meridian.sql.engine.session.Prepared;
 import meridian.sql.engine.session.Quota;
+import meridian.sql.engine.session.Sequel;
 import meridian.sql.engine.session.Session;
 import meridian.sql.engine.session.StatementMemory;
 import meridian.sql.engine.session.StoreErrors;
@@ -92,6 +95,7 @@ public final class Backend implements AutoCloseable {
                 user,
                 (int) (options.key() >>> Integer.SIZE),
                 options.clock(),
+                Thread::sleep,
                 options.memory(),
                 options.quota(),
                 this::notice));
@@ -137,7 +141,7 @@ public final class Backend implements AutoCloseable {
   public boolean step() {
     try {
       if (task == null) {
-        int type = client.channel.peekType();
+        int type = client.inbox.peekType();
         if (type == Channel.NONE || type == 'X') {
           return false;
         }
@@ -191,9 +195,36 @@ public final class Backend implements AutoCloseable {
     }
   }
 
-  /// Whether a message has been answered only in part.
+  /// Whether a message that it has taken from the channel has not been answered in full.
   public boolean isBusy() {
-    return task != null;
+    return task != null || client.inbox.hasEarly();
+  }
+
+  /// Tells which executions of the same statement will follow the next, for a driver that sends
+  /// them one at a time. It holds until [#endBatch].
+  public void expectBatch(Supplier<Stream<FrontendMessage.Bind>> later) {
+    client.batch =
+        Optional.of(
+            new Sequel() {
+              @Override
+              public Stream<Arguments> arguments() {
+                return later
+                    .get()
+                    .map(
+                        bind ->
+                            new BoundArguments(bind.values(), bind.formats(), client.encoding()));
+              }
+
+              @Override
+              public boolean isBatch() {
+                return true;
+              }
+            });
+  }
+
+  public void endBatch() {
+    client.batch = Optional.empty();
+    session.abandonSequel();
   }
 
   /// Whether no request is in progress.
@@ -260,7 +291,7 @@ public final class Backend implements AutoCloseable {
 
   /// If the portal is executed next, its description comes from its result.
   private Task describePortal(String name) {
-    if (client.channel.peekType() != 'E') {
+    if (client.inbox.peekType() != 'E') {
       extended.describePortal(name);
       return Task.DONE;
     }

@@ -126,7 +126,7 @@ public sealed interface BackendMessage {
   /// A column of a domain is described by its base type.
   private static void describe(Field column, Format format, WireOutput out) {
     Type<?> type = column.type().base();
-    out.string(column.name()).int32(0).int16(0); // no table OID or column number
+    out.string(column.name()).int32(column.origin().relation()).int16(column.origin().column());
     out.int32(type.oid()).int16(size(type));
     out.int32(
         column.type() instanceof DomainType<?> domain ? domain.baseModifier() : column.modifier());

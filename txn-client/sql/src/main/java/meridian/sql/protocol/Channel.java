@@ -13,6 +13,11 @@ public interface Channel {
     return peekType();
   }
 
+  /// Whether [#peekType] would find a message without waiting.
+  default boolean hasArrived() {
+    return peekType() != NONE;
+  }
+
   /// Takes the next message, and returns its bytes after the type and the length.
   byte[] receive();
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.sql.copy.ClientEncoding;
 import meridian.sql.engine.session.Format;
 import meridian.sql.engine.session.Portal;
+import meridian.sql.engine.session.Sequel;
 import meridian.sql.engine.session.Session;
 import meridian.sql.engine.session.Source;
 import meridian.sql.engine.types.Field;
@@ -15,7 +16,8 @@ import meridian.sql.syntax.SqlError;
 /// What all parts of a [Backend] share: the session, the client, and the statement in progress.
 final class Conversation {
   final Session session;
-  final Channel channel;
+  final Inbox inbox;
+  private final Channel channel;
   final Observer observer;
 
   /// The statement to which the position of an error refers.
@@ -24,6 +26,9 @@ final class Conversation {
   /// The portal whose result is being sent.
   Optional<Portal> portal = Optional.empty();
 
+  /// The batch that a driver in this process is about to send, after the next execution.
+  Optional<Sequel> batch = Optional.empty();
+
   /// The portal whose BindComplete has not been sent yet.
   private Optional<Portal> unconfirmed = Optional.empty();
 
@@ -31,6 +36,7 @@ final class Conversation {
 
   Conversation(Session session, Channel channel, Observer observer) {
     this.session = session;
+    this.inbox = new Inbox(channel);
     this.channel = channel;
     this.observer = observer;
   }
@@ -40,11 +46,7 @@ final class Conversation {
   }
 
   FrontendMessage receive() {
-    int type = channel.peekType();
-    if (!FrontendMessage.isType(type)) {
-      throw new FatalError("invalid frontend message type " + type, "08P01");
-    }
-    return FrontendMessage.decode(type, channel.receive(), encoding());
+    return inbox.receive(encoding());
   }
 
   void send(BackendMessage message) {

@@ -2,6 +2,8 @@ package meridian.sql.protocol;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.sql.engine.session.Arguments;
 import meridian.sql.engine.session.Portal;
 import meridian.sql.engine.session.Prepared;
 import meridian.sql.engine.session.Session;
@@ -21,11 +23,13 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
     if (parse.name().isEmpty()) {
       session.statements().remove("");
     }
-    Source source = session.single(parse.sql());
+    Source source = session.preparer().single(parse.sql());
     client.source = Optional.of(source);
     session
         .statements()
-        .add(parse.name(), session.prepare(source, session.types(parse.types()), true));
+        .add(
+            parse.name(),
+            session.preparer().prepare(source, session.preparer().types(parse.types()), true));
     client.observer.accept(source.text());
     return reply(Signal.PARSE_COMPLETE);
   }
@@ -50,7 +54,7 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
   Task describeStatement(String name) {
     Prepared statement = session.statements().get(name);
     begin(Phase.PREPARE, statement);
-    session.describe(statement, true);
+    session.preparer().describe(statement, true);
     client.send(
         new BackendMessage.ParameterDescription(
             statement.parameterTypes().stream().map(Type::oid).toList()));
@@ -64,7 +68,7 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
     Prepared statement = portal.binding().statement();
     begin(Phase.PREPARE, statement);
     if (!portal.hasStarted()) {
-      session.describe(statement, false);
+      session.preparer().describe(statement, false);
     }
     client.describe(
         portal.hasStarted() ? portal.result().fields() : statement.fields(),
@@ -85,12 +89,12 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
     boolean isLast =
         session.status() == Session.Status.IDLE
             && !statement.awaitsData()
-            && client.channel.peekType() == 'S';
+            && client.inbox.peekType() == 'S';
     begin(isFirst ? Phase.EXECUTE : Phase.FETCH, statement);
     client.portal = Optional.of(portal);
     if (isFirst) {
       session.joinImplicit(statement, isLast);
-      session.start(portal);
+      session.start(portal, client.batch.orElseGet(() -> () -> pipelined(statement)));
     }
     session.cursors().advance(portal);
     if (isFirst && execute.rowsMax() > 0 && !isLast) {
@@ -106,6 +110,20 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
             execute.rowsMax() > 0 ? execute.rowsMax() : Long.MAX_VALUE,
             portal::discardRows);
     return holdsPortals && !execute.portal().isEmpty() ? sender.suspendingEarly() : sender;
+  }
+
+  /// Returns the arguments of the executions of a statement that come next in a pipeline.
+  private Stream<Arguments> pipelined(Prepared statement) {
+    return client
+        .inbox
+        .executions(client.encoding())
+        .takeWhile(
+            bind ->
+                session.statements().find(bind.statement()).equals(Optional.of(statement))
+                    && bind.values().size() == statement.parameterTypes().size()
+                    && (bind.formats().size() <= 1
+                        || bind.formats().size() == bind.values().size()))
+        .map(bind -> new BoundArguments(bind.values(), bind.formats(), client.encoding()));
   }
 
   Task close(FrontendMessage.Close close) {

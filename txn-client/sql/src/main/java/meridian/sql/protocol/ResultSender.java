@@ -75,7 +75,7 @@ final class ResultSender implements Task {
   }
 
   private Progress receiveData(CopyIn copy) {
-    if (client.channel.peekOwedType() == Channel.NONE) {
+    if (client.inbox.peekOwedType() == Channel.NONE) {
       return Progress.WAITING;
     }
     switch (client.receive()) {

@@ -27,7 +27,7 @@ final class SimpleQuery implements Task {
     // As in PostgreSQL, a message with a syntax error has no effect, even if a COMMIT precedes it.
     for (Source source : Source.split(script)) {
       client.source = Optional.of(source);
-      statements.add(session.prepare(source, List.of(), false));
+      statements.add(session.preparer().prepare(source, List.of(), false));
     }
     current = startNext();
   }
@@ -50,7 +50,7 @@ final class SimpleQuery implements Task {
     client.portal = Optional.empty();
     session.cursors().remove("");
     session.joinImplicit(statement, isLast);
-    session.resolve(statement);
+    session.preparer().resolve(statement);
     if (!statement.parameterTypes().isEmpty()) {
       throw SqlState.UNDEFINED_PARAMETER.error("there is no parameter $1");
     }

@@ -159,7 +159,15 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
         boolean ifExists = in.take("IF", "EXISTS");
         yield new TableAction.DropColumn(in.name(), ifExists, common.cascades());
       }
-      case "ALTER CONSTRAINT" -> new TableAction.SetTiming(in.name(), ConstraintTiming.parse(in));
+      case "ALTER CONSTRAINT" -> {
+        var timing = new TableAction.SetTiming(in.name(), ConstraintTiming.parse(in));
+        if (in.is("NOT", "VALID") || in.is("NO", "INHERIT")) {
+          throw SqlError.unsupported(
+                  "NOT VALID or NO INHERIT in ALTER CONSTRAINT", "add the constraint again")
+              .at(in.offset());
+        }
+        yield timing;
+      }
       case "ALTER" -> {
         in.take("COLUMN");
         yield new TableAction.AlterColumn(in.name(), columnChange());

@@ -34,8 +34,37 @@ record CallParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
     };
   }
 
+  /// Whether a name before a parenthesis begins a call without a special form.
+  static boolean isOrdinary(Token name) {
+    return Keywords.isFunctionName(name);
+  }
+
+  /// Reads an ordinary call, from its name to its closing parenthesis.
+  Expr withoutClauses() {
+    int at = in.offset();
+    return bare(at, in.peek(1).is(".") ? in.qualifiedName() : List.of(in.next().value()));
+  }
+
   /// Reads a call, from its opening parenthesis.
   Expr ordinary(int at, List<String> name) {
+    Expr.Call call = bare(at, name);
+    List<Query.Order> within = in.take("WITHIN", "GROUP") ? in.enclosed(queries::order) : List.of();
+    Optional<Expr> filter = Optional.empty();
+    if (in.take("FILTER", "(", "WHERE")) {
+      filter = Optional.of(expressions.expression());
+      in.expect(")");
+    }
+    var clauses =
+        new Expr.Clauses(
+            call.clauses().isDistinct(),
+            call.clauses().order(),
+            within,
+            filter,
+            in.after("OVER", expressions::window));
+    return new Expr.Call(at, call.name(), call.arguments(), clauses, call.qualifier());
+  }
+
+  private Expr.Call bare(int at, List<String> name) {
     in.expect("(");
     String quantifier = in.takeAny("DISTINCT", "ALL");
     List<Expr> arguments;
@@ -46,19 +75,9 @@ record CallParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
     }
     List<Query.Order> order = queries.order();
     in.expect(")");
-    List<Query.Order> within = in.take("WITHIN", "GROUP") ? in.enclosed(queries::order) : List.of();
-    Optional<Expr> filter = Optional.empty();
-    if (in.take("FILTER", "(", "WHERE")) {
-      filter = Optional.of(expressions.expression());
-      in.expect(")");
-    }
     var clauses =
         new Expr.Clauses(
-            quantifier.equals("DISTINCT"),
-            order,
-            within,
-            filter,
-            in.after("OVER", expressions::window));
+            quantifier.equals("DISTINCT"), order, List.of(), Optional.empty(), Optional.empty());
     return new Expr.Call(at, name.getLast(), arguments, clauses, name.subList(0, name.size() - 1));
   }
 

@@ -62,14 +62,20 @@ record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
         || in.peek(in.peek(1).is(".") ? 3 : 1).is("(")
         || in.is("CURRENT_SCHEMA")
         || in.is("CURRENT_USER")) {
-      List<Expr> calls =
-          isList
-              ? in.enclosed(() -> in.list(expressions::operand))
-              : List.of(expressions.operand());
+      List<Expr> calls = isList ? in.enclosed(() -> in.list(this::call)) : List.of(call());
       return new From.Functions(at, calls, in.take("WITH", "ORDINALITY"), alias());
     }
     boolean isOnly = in.is("ONLY");
     return new From.Table(at, tableName(in), alias(), isOnly);
+  }
+
+  /// In FROM, a call ends at its parenthesis, so `over` or `filter` after it can only be an alias.
+  private Expr call() {
+    boolean isOrdinary =
+        in.peek(1).is(".") || (in.peek(1).is("(") && CallParser.isOrdinary(in.peek()));
+    return isOrdinary
+        ? new CallParser(in, expressions, queries).withoutClauses()
+        : expressions.operand();
   }
 
   static List<String> tableName(Tokens in) {

@@ -27,10 +27,8 @@ public final class Lexer {
 
   private final String text;
 
-  /// Whether it has PostgreSQL's rules. Otherwise names keep their case, and `?` is a parameter.
-  private final boolean isExact;
-
-  /// Whether tokens keep their text as written, and no text is an error.
+  /// Whether tokens keep their text as written, and no text is an error. Otherwise it has
+  /// PostgreSQL's rules.
   private final boolean isVerbatim;
 
   private final Matcher matcher;
@@ -38,35 +36,32 @@ public final class Lexer {
   private String unclosed = "";
   private int start;
   private int at;
-  private int unnumbered;
-  private boolean hasNumbered;
 
-  private Lexer(String text, boolean isExact, boolean isVerbatim) {
+  private Lexer(String text, boolean isVerbatim) {
     this.text = text;
-    this.isExact = isExact;
     this.isVerbatim = isVerbatim;
     this.matcher = NUMBER.matcher(text);
   }
 
   public static Lexer of(String text) {
-    return new Lexer(text, true, false);
-  }
-
-  /// Returns a lexer for the texts that releases before 0.6.0 have stored or dumped.
-  public static Lexer ofFormer(String text) {
-    return new Lexer(text, false, false);
+    return new Lexer(text, false);
   }
 
   /// Returns a lexer that accepts any text, such as a part of a statement or another database's
   /// dump. The value of each token is its text as written.
   public static Lexer verbatim(String text) {
-    return new Lexer(text, false, true);
+    return new Lexer(text, true);
   }
 
   /// Makes `[name]` a quoted name, as in SQLite.
   public Lexer withBracketedNames(boolean on) {
     hasBracketedNames = on;
     return this;
+  }
+
+  /// Makes the next token begin at an offset, or after the white space there.
+  public void skipTo(int offset) {
+    at = offset;
   }
 
   /// If the text has ended within quotes or a comment, returns a text that opens them again.
@@ -82,7 +77,7 @@ public final class Lexer {
 
   /// Returns the tokens that have not been read. The last one marks the end.
   public List<Token> remaining() {
-    int limit = isExact ? TOKENS_MAX : Integer.MAX_VALUE;
+    int limit = isVerbatim ? Integer.MAX_VALUE : TOKENS_MAX;
     var tokens = new ArrayList<Token>();
     do {
       if (tokens.size() > limit) {
@@ -99,7 +94,7 @@ public final class Lexer {
   /// @throws SqlError if the token is malformed, unless this lexer is [#verbatim]
   public Token next() {
     try {
-      return isExact ? checked(read()) : read();
+      return isVerbatim ? read() : checked(read());
     } catch (SqlError invalid) {
       throw invalid.at(start);
     }
@@ -139,7 +134,7 @@ public final class Lexer {
     if (first == '\'') {
       return token(Category.STRING, string(false).replace("''", "'"));
     }
-    if (first == '"' || (first == '`' && !isExact)) {
+    if (first == '"' || (first == '`' && isVerbatim)) {
       String quote = String.valueOf(first);
       return token(Category.QUOTED, delimited(false).replace(quote + quote, quote));
     }
@@ -151,12 +146,10 @@ public final class Lexer {
       return word();
     }
     if (isDigit(first) || (first == '.' && isDigit(peek(1)))) {
-      take(isExact ? DECIMAL : NUMBER);
+      take(isVerbatim ? NUMBER : DECIMAL);
       return token(Category.NUMBER, matcher.group());
     }
-    if (first == '?' && !isExact && !isVerbatim && peek(1) == '?') {
-      at++; // as in PostgreSQL's driver, ?? stands for the operator ?
-    } else if ((first == '?' && !isExact) || (first == '$' && isDigit(peek(1)))) {
+    if ((first == '?' && isVerbatim) || (first == '$' && isDigit(peek(1)))) {
       return parameter();
     }
     return first == '$' && take(DOLLAR_TAG)
@@ -167,11 +160,11 @@ public final class Lexer {
   private Token sign() {
     int from = at;
     boolean precedesVariable =
-        !isExact
+        isVerbatim
             && peek(1) == '@'
             && Character.isLetter(peek(2))
             && !text.regionMatches(true, at + 2, "ARRAY[", 0, 6);
-    if (isExact && isOperator(peek(0))) {
+    if (!isVerbatim && isOperator(peek(0))) {
       skipOperator();
     } else if ("(),".indexOf(peek(0)) >= 0 || precedesVariable || !take(SIGN)) {
       at++;
@@ -206,7 +199,7 @@ public final class Lexer {
     }
     String word = text.substring(start, at);
     // The upper case of some other letters is ASCII, and would make a keyword of the name `ıs`.
-    boolean mayBeKeyword = !isExact || word.chars().allMatch(c -> c < 128);
+    boolean mayBeKeyword = isVerbatim || word.chars().allMatch(c -> c < 128);
     String key = mayBeKeyword ? word.toUpperCase(Locale.ROOT) : word;
     if (key.equals("U") && peek(0) == '&' && (peek(1) == '\'' || peek(1) == '"')) {
       at++;
@@ -217,14 +210,12 @@ public final class Lexer {
         String body = string(true);
         yield token(Category.STRING, isVerbatim ? body : Literals.escaped(body));
       }
-      case "N" -> {
-        if (isExact) {
-          yield new Token(Category.WORD, "nchar", "NCHAR", start, at);
-        }
-        yield token(Category.STRING, string(false).replace("''", "'"));
-      }
+      case "N" ->
+          isVerbatim
+              ? token(Category.STRING, string(false))
+              : new Token(Category.WORD, "nchar", "NCHAR", start, at);
       case "X" -> token(Category.BYTES, string(false));
-      default -> new Token(Category.WORD, !isExact ? word : folded(word), key, start, at);
+      default -> new Token(Category.WORD, isVerbatim ? word : folded(word), key, start, at);
     };
   }
 
@@ -245,28 +236,10 @@ public final class Lexer {
       return token(isName ? Category.QUOTED : Category.STRING, body);
     }
     String mark = take(UESCAPE) ? matcher.group(1) : "\\";
-    if (isExact && mark.matches("[\\p{XDigit}+\"\\s]")) {
+    if (mark.matches("[\\p{XDigit}+\"\\s]")) {
       throw new SqlError("42601", "invalid Unicode escape character");
     }
-    var escapes =
-        Pattern.compile(
-            "%1$s(?:%1$s|(\\p{XDigit}{4}|\\+(?:0\\p{XDigit}|10)\\p{XDigit}{4}))?"
-                .formatted(Pattern.quote(mark)));
-    return token(
-        isName ? Category.QUOTED : Category.STRING,
-        escapes
-            .matcher(body)
-            .replaceAll(
-                escape -> {
-                  if (escape.group().equals(mark)) {
-                    throw new SqlError(
-                        "42601", "invalid Unicode escape: write \\XXXX or \\+XXXXXX");
-                  }
-                  return Matcher.quoteReplacement(
-                      escape.group(1) == null
-                          ? mark
-                          : Character.toString(Integer.parseInt(escape.group(1), 16)));
-                }));
+    return token(isName ? Category.QUOTED : Category.STRING, Literals.unicode(body, mark));
   }
 
   private Token parameter() {
@@ -277,12 +250,7 @@ public final class Lexer {
     if (isVerbatim) {
       return token(Category.PARAMETER, digits);
     }
-    hasNumbered |= !digits.isEmpty();
-    int number =
-        digits.isEmpty() ? ++unnumbered : digits.length() > 9 ? 0 : Integer.parseInt(digits);
-    if (hasNumbered && unnumbered > 0) {
-      throw new SqlError("42601", "numbered and unnumbered parameters cannot be mixed");
-    }
+    int number = digits.length() > 9 ? 0 : Integer.parseInt(digits);
     if (number < 1 || number > PARAMETERS_MAX) {
       throw new SqlError("42P02", "parameters are numbered from $1 to $" + PARAMETERS_MAX);
     }
@@ -310,17 +278,12 @@ public final class Lexer {
     return body.toString();
   }
 
-  /// H2 joins any two strings, and PostgreSQL only those with a line break between them.
+  /// PostgreSQL joins two strings that have a line break between them.
   private boolean skipToContinuation() {
     int end = at;
-    if (!isExact) {
-      skipSpace();
-    } else {
-      skipBlanks();
-    }
+    skipBlanks();
     boolean continues =
-        peek(0) == '\''
-            && (!isExact || text.indexOf('\n', end, at) >= 0 || text.indexOf('\r', end, at) >= 0);
+        peek(0) == '\'' && (text.indexOf('\n', end, at) >= 0 || text.indexOf('\r', end, at) >= 0);
     at = continues ? at : end;
     return continues;
   }
@@ -351,9 +314,9 @@ public final class Lexer {
   private void skipBlanks() {
     while (at < text.length()) {
       char c = peek(0);
-      if (!isExact ? c <= ' ' || Character.isSpaceChar(c) : " \t\n\r\f".indexOf(c) >= 0) {
+      if (isVerbatim ? c <= ' ' || Character.isSpaceChar(c) : " \t\n\r\f".indexOf(c) >= 0) {
         at++;
-      } else if (c == peek(1) && (c == '-' || (c == '/' && !isExact && !isVerbatim))) {
+      } else if (c == '-' && peek(1) == '-') {
         while (at < text.length() && peek(0) != '\n' && peek(0) != '\r') {
           at++;
         }
@@ -402,7 +365,7 @@ public final class Lexer {
   }
 
   private boolean isForeignLetter(char c) {
-    return !isExact ? Character.isSurrogate(c) : c >= 128;
+    return isVerbatim ? Character.isSurrogate(c) : c >= 128;
   }
 
   private static boolean isDigit(char c) {

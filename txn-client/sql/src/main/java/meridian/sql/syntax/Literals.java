@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Decodes PostgreSQL's escape strings.
-final class Literals {
+public final class Literals {
   private static final Pattern ESCAPE =
       Pattern.compile(
           "(?s)\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))|''");
@@ -16,7 +16,7 @@ final class Literals {
   private Literals() {}
 
   /// Decodes the text between the quotes of an escape string, `E'...'`.
-  static String escaped(String body) {
+  public static String escaped(String body) {
     var text = new StringBuilder();
     // Octal and hexadecimal escapes are bytes, and several in a row may be one character.
     var bytes = new ByteArrayOutputStream();
@@ -35,6 +35,26 @@ final class Literals {
       }
     }
     return text.append(drain(bytes)).append(body, at, body.length()).toString();
+  }
+
+  /// Decodes the text of `U&'...'` or `U&"..."`, in which doubled quotes are already single.
+  public static String unicode(String body, String mark) {
+    var escapes =
+        Pattern.compile(
+            "%1$s(?:%1$s|(\\p{XDigit}{4}|\\+(?:0\\p{XDigit}|10)\\p{XDigit}{4}))?"
+                .formatted(Pattern.quote(mark)));
+    return escapes
+        .matcher(body)
+        .replaceAll(
+            escape -> {
+              if (escape.group().equals(mark)) {
+                throw new SqlError("42601", "invalid Unicode escape: write \\XXXX or \\+XXXXXX");
+              }
+              return Matcher.quoteReplacement(
+                  escape.group(1) == null
+                      ? mark
+                      : Character.toString(Integer.parseInt(escape.group(1), 16)));
+            });
   }
 
   private static String character(Matcher escape) {

@@ -54,6 +54,7 @@ class ChangeJudgeTest {
       strings = {
         "changes",
         "constraints",
+        "corners",
         "keys",
         "partitions",
         "session",

@@ -44,6 +44,7 @@ public final class Client implements AutoCloseable {
                 user,
                 0,
                 InstantSource.system(),
+                Thread::sleep,
                 () -> new Memory(256 << 20),
                 Quota.UNLIMITED,
                 notice -> notices.add(notice.message().getMessage())));

@@ -5,14 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import meridian.client.OpenTransaction;
+import meridian.client.RetriableException;
+import meridian.model.Key;
+import meridian.model.Value;
 import meridian.sql.Local;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.session.Portal;
 import meridian.sql.engine.session.Prepared;
+import meridian.sql.engine.session.Quota;
 import meridian.sql.engine.session.Session;
+import meridian.sql.engine.session.StoreErrors;
 import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -190,5 +202,86 @@ class SessionTest {
     second.each("CREATE INDEX ON t (v)");
     first.each("DO $$ BEGIN RAISE NOTICE 'once'; UPDATE t SET v = 0; END $$");
     assertEquals(List.of("once"), first.notices);
+  }
+
+  @Test
+  void aReplayCommitsOnlyIfEveryAnswerIsTheSame() {
+    first.each("BEGIN", "SELECT count(*) FROM t", "INSERT INTO t VALUES (3, 1)");
+    second.each("UPDATE t SET v = 11 WHERE id = 1");
+    assertEquals("ok", first.state("COMMIT"));
+    first.each("BEGIN", "SELECT v FROM t WHERE id = 1", "INSERT INTO t VALUES (4, 1)");
+    second.each("UPDATE t SET v = 12 WHERE id = 1");
+    assertEquals("40001", first.state("COMMIT"));
+    assertEquals("1;2;3", first.rows("SELECT id FROM t"));
+  }
+
+  @Test
+  void aBlockOfKeyedChangesNeedsNoSnapshotButShowsNoMixedState() {
+    String[] changes = {
+      "BEGIN", "UPDATE t SET v = v WHERE id = 1", "UPDATE t SET v = v WHERE id = 2", "COMMIT"
+    };
+    first.each("INSERT INTO t VALUES (3, 0), (4, 0)");
+    first.each(changes);
+    store.resetRequests();
+    first.each(changes);
+    assertEquals("2 read, 1 commit", store.requests());
+
+    first.each("BEGIN", "UPDATE t SET v = v WHERE id = 1");
+    assertEquals("0", first.rows("SELECT v FROM t WHERE id = 3"));
+    second.each("UPDATE t SET v = 1 WHERE id > 2");
+    assertEquals("40001", first.state("SELECT v FROM t WHERE id = 4"));
+  }
+
+  @Test
+  void aConflictWithASchemaChangeNamesNoKey() {
+    try (OpenTransaction tx = store.database().withReservedKeys().begin()) {
+      var _ = tx.scan(SqlKeyLayout.definitions()).stream().toList();
+      tx.put(Key.utf8("k"), Value.EMPTY);
+      second.each("CREATE TABLE u ()");
+      assertEquals(
+          "could not serialize access: another session has changed a definition of this database since the transaction read them",
+          StoreErrors.translated(assertThrows(RetriableException.class, tx::commit)).getMessage());
+    }
+  }
+
+  @Test
+  void aSleepTakesTheTimeOfTheSessionsOwner() {
+    var slept = new ArrayList<Duration>();
+    var options =
+        new Session.Options(
+            DatabaseId.DEFAULT,
+            "",
+            "test",
+            0,
+            InstantSource.fixed(Instant.EPOCH),
+            slept::add,
+            () -> new Memory(1 << 20),
+            Quota.UNLIMITED,
+            _ -> {});
+    try (var session = new Session(store.database(), options)) {
+      session.execute("SELECT pg_sleep(3600)").close();
+    }
+    assertEquals(List.of(Duration.ofHours(1)), slept);
+    first.each("SET statement_timeout = 20");
+    assertEquals("57014", first.state("SELECT pg_sleep('infinity')"));
+  }
+
+  @Test
+  void whatOnlyPostgresCouldDecideIsRefused() {
+    for (String sql :
+        List.of(
+            "SET client_encoding = 'SJIS'",
+            "SELECT 'x' ~ repeat('x*y*z*', 1000)",
+            "CREATE TABLE own (o oid DEFAULT 'own'::regclass)",
+            "CREATE TABLE own (o oid CHECK (o <> CAST('own' AS pg_catalog.regclass)))")) {
+      assertEquals("0A000", first.state(sql), sql);
+    }
+    assertEquals("22023", first.state("SET client_encoding = 'nothing'"));
+  }
+
+  @Test
+  void aSessionFollowsTheRenamingOfItsDatabase() {
+    first.each("ALTER DATABASE meridian RENAME TO shop");
+    assertEquals("shop", first.rows("SELECT current_database()"));
   }
 }

@@ -1,12 +1,14 @@
 package meridian.sql.engine.bind;
 
-import static meridian.sql.engine.functions.Overload.Kind.IMPLICIT_CAST;
 import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.tree.Relation.Aggregation;
 import meridian.sql.engine.tree.Relation.Order;
@@ -24,7 +26,8 @@ record Aggregates(ScalarBinder scalars) {
   /// GROUPING returns a bit for each argument.
   private static final int GROUPING_ARGUMENTS_MAX = 31;
 
-  Scalar bind(Expr.Call written, Scalar.Call call) {
+  /// @param given the arguments before their implicit casts
+  Scalar bind(Expr.Call written, Scalar.Call call, List<Scalar> given) {
     Expr.Clauses clauses = written.clauses();
     checkClauses(written, call);
     Scalar filter =
@@ -42,7 +45,7 @@ record Aggregates(ScalarBinder scalars) {
             scalars.binder().newColumn(call),
             call,
             clauses.isDistinct(),
-            order(clauses, call),
+            order(clauses, call, given),
             filter);
     var columns = new BitSet();
     var _ =
@@ -58,6 +61,11 @@ record Aggregates(ScalarBinder scalars) {
             });
     Scope scope = scalars.scope();
     if (clauses.over().isEmpty()) {
+      if (scope.hasWithBelow(scope.ownerOf(columns)) && hasSubquery(aggregation)) {
+        throw SqlError.unsupported(
+            "a subquery in the aggregate of an outer query, within a WITH query's scope,",
+            "move the WITH to the outer query");
+      }
       return Level.add(owner(columns).aggregations, aggregation);
     }
     if (!scope.clause().allowsWindows() || scope.level().hasWindowCallIn(columns)) {
@@ -68,6 +76,12 @@ record Aggregates(ScalarBinder scalars) {
     WindowSpec spec = new Windows(scalars.binder(), scope).bind(clauses.over().get());
     return Level.add(
         scope.level().windowCalls.computeIfAbsent(spec, _ -> new ArrayList<>()), aggregation);
+  }
+
+  private static boolean hasSubquery(Aggregation call) {
+    return Stream.concat(
+            Stream.of(call.call(), call.filter()), call.order().stream().map(Order::key))
+        .anyMatch(part -> part.contains(Scalar.Subquery.class::isInstance));
   }
 
   Scalar grouping(List<Scalar> arguments) {
@@ -129,7 +143,7 @@ record Aggregates(ScalarBinder scalars) {
     }
   }
 
-  private List<Order> order(Expr.Clauses clauses, Scalar.Call call) {
+  private List<Order> order(Expr.Clauses clauses, Scalar.Call call, List<Scalar> given) {
     List<Scalar> arguments = call.arguments();
     if (!clauses.withinGroup().isEmpty()) {
       if (clauses.withinGroup().size() > 1) {
@@ -144,13 +158,12 @@ record Aggregates(ScalarBinder scalars) {
     }
     var order = new ArrayList<Order>();
     for (Query.Order written : clauses.order()) {
-      Scalar key = scalars.coercions().resolved(scalars.bind(written.key()));
-      if (clauses.isDistinct()
-          && arguments.stream().noneMatch(one -> one.equals(key) || isCastOf(one, key))) {
+      Scalar key = scalars.bind(written.key());
+      if (clauses.isDistinct() && !isArgument(key, given, arguments)) {
         throw SqlState.INVALID_COLUMN_REFERENCE.error(
             "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list");
       }
-      order.add(Sorting.order(key, written));
+      order.add(Sorting.order(scalars.coercions().resolved(key), written));
     }
     // DISTINCT also sorts the arguments, which shows in the result of array_agg.
     for (Scalar argument : clauses.isDistinct() ? arguments : List.<Scalar>of()) {
@@ -160,9 +173,10 @@ record Aggregates(ScalarBinder scalars) {
     return List.copyOf(order);
   }
 
-  private static boolean isCastOf(Scalar argument, Scalar key) {
-    return argument instanceof Scalar.Call cast
-        && cast.function().kind() == IMPLICIT_CAST
-        && cast.arguments().getFirst().equals(key);
+  /// A literal or a parameter without a type counts with the type that the call has given it.
+  private static boolean isArgument(Scalar key, List<Scalar> given, List<Scalar> converted) {
+    return IntStream.range(0, Math.min(given.size(), converted.size()))
+        .mapToObj(i -> (given.get(i).type().equals(UNKNOWN) ? converted : given).get(i))
+        .anyMatch(key::equals);
   }
 }

@@ -56,6 +56,7 @@ public final class Binder {
   Expr.@Nullable Call called;
 
   private Optional<List<Optional<Expr>>> outputArguments = Optional.empty();
+  final Origins origins = new Origins();
   private int columns;
   private int depth;
   private int nodes;
@@ -135,7 +136,7 @@ public final class Binder {
         switch (statement) {
           case Statement.Read(Query query) -> {
             Result result = new QueryBinder(this).bind(query, scope).resolved(this);
-            yield new Command.Query(result.project(this), result.fields());
+            yield new Command.Query(result.project(this), origins.fields(result.outputs()));
           }
           case Statement.Call(Expr.Call written) -> {
             ProcedureCall call = ProcedureCall.bind(this, written, scope);
@@ -246,7 +247,15 @@ public final class Binder {
   }
 
   Column newColumn(Scalar value) {
-    return newColumn(value.type(), value.modifier());
+    Column column = newColumn(value.type(), value.modifier());
+    origins.set(column, origins.of(value));
+    return column;
+  }
+
+  Column newColumn(Field field) {
+    Column column = newColumn(field.type(), field.modifier());
+    origins.set(column, field.origin());
+    return column;
   }
 
   /// Counts a node of the tree, and the levels that it adds until [#leave].

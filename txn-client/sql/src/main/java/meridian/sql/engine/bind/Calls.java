@@ -76,8 +76,7 @@ record Calls(ScalarBinder scalars) {
         exact.orElseGet(
             () -> Overloads.best(Kind.FUNCTION, call.name(), candidates, arguments.types()));
     Overloads.requireUnique(chosen, all, arguments.types());
-    return castFunction(chosen, arguments)
-        .orElseGet(() -> complete(call, apply(chosen, arguments)));
+    return castFunction(chosen, arguments).orElseGet(() -> complete(call, chosen, arguments));
   }
 
   /// Binds `value.name` as `name(value)`, if there is such a function.
@@ -88,7 +87,7 @@ record Calls(ScalarBinder scalars) {
       return asCast(List.of(name), value);
     }
     Candidate chosen = Overloads.best(Kind.FUNCTION, name, candidates, arguments.types());
-    return Optional.of(complete(new Expr.Call(0, name, List.of()), apply(chosen, arguments)));
+    return Optional.of(complete(new Expr.Call(0, name, List.of()), chosen, arguments));
   }
 
   static boolean isStar(Expr.Call call) {
@@ -219,10 +218,11 @@ record Calls(ScalarBinder scalars) {
   }
 
   /// Checks and binds the clauses after the arguments.
-  private Scalar complete(Expr.Call written, Scalar.Call call) {
+  private Scalar complete(Expr.Call written, Candidate chosen, Arguments arguments) {
+    Scalar.Call call = apply(chosen, arguments);
     Body body = call.function().body();
     if (body instanceof Body.Aggregate || body instanceof Body.Window) {
-      return new Aggregates(scalars).bind(written, call);
+      return new Aggregates(scalars).bind(written, call, arguments.values());
     }
     if (isStar(written) || !written.clauses().equals(Expr.Clauses.NONE)) {
       throw SqlState.WRONG_OBJECT_TYPE.error(

@@ -138,7 +138,9 @@ final class ChangeBinder {
     List<Column> row = target.newRow();
     Column version = binder.newColumn(BYTEA, NO_MODIFIER);
     Relation rows = target.scan(row, version);
-    FromBinder.Item others = new FromBinder(binder, scope).bind(from);
+    FromBinder.Item others =
+        new FromBinder(binder, scope)
+            .bind(from, from.isEmpty() ? List.of() : List.of(target.source(row)));
     if (!from.isEmpty()) {
       rows = new Relation.Join(Relation.Join.Kind.INNER, rows, others.rows(), Constant.TRUE);
     }
@@ -271,7 +273,7 @@ final class ChangeBinder {
     List<Column> carried = ofOthers.stream().filter(column -> read.get(column.id())).toList();
     var returning =
         new Change.Returning(
-            result.fields(),
+            binder.origins.fields(result.outputs()),
             new Change.RowQuery(Relation.concat(row, carried), rows),
             nextOffset());
     values.addAll(carried);

@@ -3,6 +3,7 @@ package meridian.sql.engine.bind;
 import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -40,9 +41,15 @@ record FromBinder(Binder binder, Scope scope) {
   }
 
   Item bind(List<From> items) {
+    return bind(items, List.of());
+  }
+
+  /// @param changed the table of an UPDATE or a DELETE, which a lateral item sees but must not read
+  Item bind(List<From> items, List<Source> changed) {
     var all = new Item(Relation.Values.UNIT, List.of());
     for (From written : items) {
-      Item next = item(written, all.sources());
+      Item next = item(written, Relation.concat(changed, all.sources()));
+      changed.forEach(table -> refuseReference(next, table));
       Relation rows =
           all.sources().isEmpty()
               ? next.rows()
@@ -50,6 +57,14 @@ record FromBinder(Binder binder, Scope scope) {
       all = new Item(rows, together(all.sources(), next.sources()));
     }
     return all;
+  }
+
+  private static void refuseReference(Item item, Source table) {
+    BitSet read = item.rows().outerColumns();
+    if (table.columns().stream().anyMatch(one -> Scalars.columns(one.value()).intersects(read))) {
+      throw SqlState.INVALID_COLUMN_REFERENCE.error(
+          "invalid reference to FROM-clause entry for table \"%s\"", table.name().getLast());
+    }
   }
 
   /// @param lateral the items to the left, which a function or a LATERAL subquery can see
@@ -87,6 +102,7 @@ record FromBinder(Binder binder, Scope scope) {
       case From.UsingAlias alias -> withUsingAlias(join(alias.join(), lateral), alias);
       case From.Renamed renamed -> {
         Item join = item(renamed.join(), lateral);
+        renamed.alias().name().ifPresent(scope.level().joinAliases::add);
         yield named(new Result(join.rows(), join.columns()), "", renamed.alias());
       }
     };
@@ -145,12 +161,15 @@ record FromBinder(Binder binder, Scope scope) {
             .formerColumns(written.name())
             .map(all -> all.stream().map(one -> former(one, present)).toList())
             .orElse(present);
-    return withWholeRow(
-        rows,
-        written.alias().name().map(List::of).orElse(List.of(schema, name)),
-        renamed(seen, untyped(written.alias()), name),
-        Constructors.row(present, rowType),
-        key);
+    Item item =
+        withWholeRow(
+            rows,
+            written.alias().name().map(List::of).orElse(List.of(schema, name)),
+            renamed(seen, untyped(written.alias()), name),
+            Constructors.row(present, rowType),
+            key);
+    var _ = binder.origins.set(item.sources().getFirst(), binder.catalog.relationOid(rowType));
+    return item;
   }
 
   /// A column can only have been dropped if the query does not read it.
@@ -261,6 +280,7 @@ record FromBinder(Binder binder, Scope scope) {
   }
 
   private Item withUsingAlias(Item join, From.UsingAlias alias) {
+    scope.level().joinAliases.add(alias.name());
     List<Output> shared = join.columns().subList(0, alias.join().using().size());
     var source =
         new Source(

@@ -3,9 +3,11 @@ package meridian.sql.engine.bind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Aggregation;
 import meridian.sql.engine.tree.Scalar;
@@ -30,6 +32,9 @@ final class Level {
 
   /// The subqueries by their text, so that one in the select list can match one in GROUP BY.
   final Map<String, Relation> subqueries = new HashMap<>();
+
+  /// The aliases of the joins in its FROM.
+  final Set<String> joinAliases = new HashSet<>();
 
   /// Whether its own FROM names the recursive query that it is part of.
   boolean isRecursive;

@@ -86,6 +86,12 @@ record Scope(
         .or(() -> outer.flatMap(scope -> scope.withQuery(name)));
   }
 
+  /// Whether a WITH clause lies between this scope and one further out.
+  boolean hasWithBelow(Scope other) {
+    return !level.equals(other.level)
+        && (!withQueries.isEmpty() || outer.filter(scope -> scope.hasWithBelow(other)).isPresent());
+  }
+
   /// Returns the query to which an aggregate belongs: the innermost one whose columns or aggregates
   /// it reads.
   Scope ownerOf(BitSet columns) {

@@ -98,6 +98,9 @@ final class SelectBinder {
       rows = new Relation.Distinct(rows, distinctKeys);
     }
     if (!clauses.lock().isEmpty()) {
+      if (clauses.lock().tables().stream().anyMatch(scope.level().joinAliases::contains)) {
+        throw SqlError.unsupported("locking the alias of a join", "name its tables after OF");
+      }
       rows = Locking.bind(binder, clauses.lock(), scope.sources(), rows);
     }
     return new Result(limit.apply(late.isEmpty() ? rows : late.beside(rows), sortKeys), projected);

@@ -109,8 +109,10 @@ record Target(
         IntStream.range(0, values.size())
             .mapToObj(i -> new Output(fields().get(i).name(), values.get(i)))
             .toList();
-    return new Source(
-        alias, outputs, Optional.of(Constructors.row(outputs, rowType())), true, List.of());
+    return binder.origins.set(
+        new Source(
+            alias, outputs, Optional.of(Constructors.row(outputs, rowType())), true, List.of()),
+        binder.catalog.relationOid(rowType()));
   }
 
   /// Reads the table into the columns of a row, and the row's version.

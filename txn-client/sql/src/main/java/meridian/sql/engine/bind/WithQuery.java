@@ -230,13 +230,12 @@ final class WithQuery {
   }
 
   private List<Field> fields(Result result) {
-    return FromBinder.renamed(result.outputs(), written.columns(), written.name()).stream()
-        .map(Output::field)
-        .toList();
+    return binder.origins.fields(
+        FromBinder.renamed(result.outputs(), written.columns(), written.name()));
   }
 
   private List<Column> columns(List<Field> fields) {
-    return fields.stream().map(field -> binder.newColumn(field.type(), field.modifier())).toList();
+    return fields.stream().map(binder::newColumn).toList();
   }
 
   private static List<String> names(List<Field> fields) {

@@ -36,6 +36,11 @@ public interface Catalog {
     return Optional.empty();
   }
 
+  /// Returns the oid of the table or the view whose rows have a type, or 0 if it has none.
+  default int relationOid(Type<?> rowType) {
+    return 0;
+  }
+
   /// Returns the user's functions that have this name.
   List<Overload> functions(List<String> name);
 

@@ -138,6 +138,11 @@ final class AfterEvents {
     }
   }
 
+  /// Reads what the queued items need, without firing them.
+  void readAhead() {
+    readAhead(queue.stream().map(Queued::item).toList());
+  }
+
   private void readAhead(List<Item> batch) {
     var checks = new ArrayList<ForeignKey.Doubt>();
     var keys = new ArrayList<KeyDoubt>();

@@ -52,7 +52,7 @@ final class ChangeOperator {
 
   private final Change change;
   private final KeyValueTable table;
-  private final boolean callsRoutines;
+  private final boolean isPaced;
   private final boolean isKeyed;
   private final Operator source;
   private final Optional<Change.Upsert> upsert;
@@ -62,11 +62,12 @@ final class ChangeOperator {
   /// The actions whose statement triggers it fires, in the order of their BEFORE triggers.
   private final Map<Event, List<Integer>> events = new LinkedHashMap<>();
 
-  /// @param callsRoutines whether a volatile function of the user may read the changed rows
-  ChangeOperator(Compiler compiler, Change change, boolean callsRoutines) {
+  /// @param isPaced whether it takes one row at a time, because a function could notice any other
+  ///   order
+  ChangeOperator(Compiler compiler, Change change, boolean isPaced) {
     this.change = change;
     this.table = (KeyValueTable) change.table();
-    this.callsRoutines = callsRoutines;
+    this.isPaced = isPaced;
     this.isKeyed = KeyedWrite.is(change);
     this.source = compiler.compile(change.source());
     this.upsert = change.conflict().flatMap(Change.Conflict::update);
@@ -83,6 +84,31 @@ final class ChangeOperator {
 
   Batches source(Frame frame) {
     return source.open(frame);
+  }
+
+  /// Reads what the constraints will need when several runs take some rows of the source.
+  void readAhead(List<@Nullable Object[]> rows, StorageContext context) {
+    var changes = new TableChanges(table, context.storage(), context, new AfterEvents(context));
+    List<Step> steps = steps(rows);
+    readAhead(steps, changes);
+    changes.readChildren(
+        steps.stream()
+            .filter(step -> step.action().event() == Event.DELETE)
+            .flatMap(step -> step.proposal().old().stream())
+            .toList());
+  }
+
+  private void readAhead(List<Step> steps, TableChanges changes) {
+    changes.readAhead(
+        steps.stream()
+            .filter(step -> step.action().event() != Event.DELETE)
+            .map(Step::proposal)
+            .toList(),
+        expectation());
+  }
+
+  private List<Step> steps(List<@Nullable Object[]> rows) {
+    return rows.stream().filter(row -> row[Change.ACTION] != null).map(this::step).toList();
   }
 
   /// One run of the change, which advances a lot of rows at a time.
@@ -144,17 +170,8 @@ final class ChangeOperator {
             .forEach(event -> changes.end(event, requireNonNull(events.get(event))));
         return;
       }
-      List<Step> steps =
-          lot.stream()
-              .filter(row -> row[Change.ACTION] != null)
-              .map(ChangeOperator.this::step)
-              .toList();
-      changes.readAhead(
-          steps.stream()
-              .filter(step -> step.action().event() != Event.DELETE)
-              .map(Step::proposal)
-              .toList(),
-          expectation());
+      List<Step> steps = steps(lot);
+      readAhead(steps, changes);
       steps.forEach(this::take);
     }
 
@@ -173,7 +190,7 @@ final class ChangeOperator {
   }
 
   private List<@Nullable Object[]> nextLot(Batches rows) {
-    if (callsRoutines) {
+    if (isPaced) {
       // A function in the source must see the changes of all earlier rows, and their triggers'.
       return rows.next(1);
     }
@@ -254,6 +271,8 @@ final class ChangeOperator {
     Change.Action action = upsert.get().action();
     return upsertValues.orElseThrow().run(old.values(), width(), row, 0, frame).stream()
         .findFirst()
+        // A WITH query that SET reads may have changed the row. Only the first change counts.
+        .filter(_ -> changes.writer.changerOf(old) != Storage.Changer.THIS_COMMAND)
         .flatMap(
             values ->
                 changes.updateInPlace(

@@ -3,18 +3,19 @@ package meridian.sql.engine.change;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
+import java.util.function.Function;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.RowBuffer;
 import meridian.sql.engine.exec.Compiler;
 import meridian.sql.engine.exec.Operator;
+import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.types.Context;
@@ -26,7 +27,7 @@ public final class CommandOperator {
   public record Output(Batches rows, long count) {}
 
   private final Compiler compiler;
-  private final boolean callsRoutines;
+  private final boolean isPaced;
   private final Optional<Operator> query;
   private final Optional<ChangeOperator> main;
   private final OptionalInt inputSlot;
@@ -34,16 +35,16 @@ public final class CommandOperator {
   /// The changes in WITH, by the slots through which their rows are read.
   private final SequencedMap<Integer, ChangeOperator> named = new LinkedHashMap<>();
 
-  /// @param callsRoutines whether it calls a volatile function of the user
-  public CommandOperator(Command command, boolean callsRoutines, Compiler compiler) {
+  /// @param isPaced whether it takes one row at a time, because a function could notice any other
+  ///   order
+  public CommandOperator(Command command, boolean isPaced, Compiler compiler) {
     this.compiler = compiler;
-    this.callsRoutines = callsRoutines;
+    this.isPaced = isPaced;
     command
         .changes()
         .forEach(
             (name, change) ->
-                named.put(
-                    compiler.slotOf(name), new ChangeOperator(compiler, change, callsRoutines)));
+                named.put(compiler.slotOf(name), new ChangeOperator(compiler, change, isPaced)));
     switch (command.main()) {
       case Command.Query(var rows, _) -> {
         query = Optional.of(compiler.compile(rows));
@@ -52,7 +53,7 @@ public final class CommandOperator {
       }
       case Command.Write(var change, var input) -> {
         query = Optional.empty();
-        main = Optional.of(new ChangeOperator(compiler, change, callsRoutines));
+        main = Optional.of(new ChangeOperator(compiler, change, isPaced));
         inputSlot = input.stream().mapToInt(rows -> compiler.slotOf(rows.change())).findFirst();
       }
     }
@@ -79,7 +80,7 @@ public final class CommandOperator {
     if (query.isPresent()) {
       Batches all = query.get().open(frame);
       // A function must see the changes for the rows so far, and none for later ones.
-      Batches paced = callsRoutines ? _ -> all.next(1) : all;
+      Batches paced = isPaced ? _ -> all.next(1) : all;
       paced.forEach(rows::add);
     }
     long count = main.map(change -> change.new Run(frame, after, rows::add).finish()).orElse(0L);
@@ -89,20 +90,13 @@ public final class CommandOperator {
     return new Output(rows.reader(), count);
   }
 
-  /// Makes the main change for the rows that its source gives with each list of parameters.
-  public long runEach(
-      List<List<@Nullable Object>> parameters, StorageContext context, Memory memory) {
-    ChangeOperator change = main.orElseThrow();
-    var after = new AfterEvents(context);
-    var rows = new ArrayList<@Nullable Object[]>();
-    for (List<@Nullable Object> values : parameters) {
-      Frame own = compiler.newFrame(context, values, memory);
-      rows.addAll(after.forRow(rows.size() + 1L, () -> change.source(own).next(1)));
-    }
-    Frame frame = compiler.newFrame(context, List.of(), memory);
-    long count = change.new Run(_ -> Batches.of(rows.iterator()), frame, after, _ -> {}).finish();
-    after.fire();
-    return count;
+  /// Returns the runs of a statement that is one change, with several lists of parameters.
+  public Series series(
+      List<List<@Nullable Object>> parameters,
+      StorageContext context,
+      Function<Storage, StorageContext> contexts,
+      Memory memory) {
+    return new Series(main.orElseThrow(), compiler, parameters, context, contexts, memory);
   }
 
   /// A change in WITH. It starts when it is first needed, and advances as its rows are read.
@@ -127,8 +121,8 @@ public final class CommandOperator {
 
     @Override
     public Batches open(Frame frame) {
-      if (!callsRoutines) {
-        run(frame).finish(); // Only a function could tell that this is early.
+      if (!isPaced) {
+        run(frame).finish(); // Nothing can tell that this is early.
         return requireNonNull(returned).reader();
       }
       return new Batches() {

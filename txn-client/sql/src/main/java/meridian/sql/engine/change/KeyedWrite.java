@@ -10,10 +10,10 @@ import meridian.sql.engine.tree.Scalars;
 
 /// Recognizes an UPDATE or DELETE whose only condition is the whole primary key. It needs the lock
 /// of the first row that it reads, whatever that row contains.
-final class KeyedWrite {
+public final class KeyedWrite {
   private KeyedWrite() {}
 
-  static boolean is(Change change) {
+  public static boolean is(Change change) {
     return is(change.source(), change.table(), 0);
   }
 

@@ -116,6 +116,21 @@ final class TableChanges implements RowChanges {
     writer.readAhead(proposals, expectation, checks);
   }
 
+  /// Reads what the foreign keys of other tables will need after some rows have been deleted.
+  void readChildren(List<StoredRow> deleted) {
+    if (deleted.isEmpty()) {
+      return;
+    }
+    var events = new AfterEvents(context);
+    for (ForeignKey key : fromChildren()) {
+      deleted.stream()
+          .flatMap(row -> key.afterParentChange(row, Optional.empty()).stream())
+          .filter(doubt -> !context.storage().deferred().defers(doubt))
+          .forEach(doubt -> events.addOfParent(doubt, Optional.empty()));
+    }
+    events.readAhead();
+  }
+
   @Override
   public Optional<@Nullable Object[]> prepareInsert(@Nullable Object[] values) {
     return beforeRow(Event.INSERT, List.of(), null, values).map(writer::complete);

@@ -79,6 +79,11 @@ public final class SessionCatalog implements Schemas {
   }
 
   @Override
+  public int relationOid(Type<?> rowType) {
+    return visible.relationOid(rowType);
+  }
+
+  @Override
   public Optional<Integer> tableOid(Type<?> rowType) {
     return visible.tableOid(rowType);
   }

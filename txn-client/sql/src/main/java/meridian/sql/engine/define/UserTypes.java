@@ -1,5 +1,7 @@
 package meridian.sql.engine.define;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Domains;
+import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.StoredQuery;
@@ -28,11 +31,14 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SchemaStatement.Kind;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.TableElement;
+import meridian.sql.syntax.Token;
 
 /// Creates and alters enums and composite types.
 record UserTypes(Draft draft) {
@@ -114,14 +120,13 @@ record UserTypes(Draft draft) {
       draft.failUnless(statement.ifNotExists(), duplicate(statement.label()));
       return;
     }
-    var labels = new ArrayList<>(type.labels());
-    labels.add(
-        statement
-            .neighbor()
-            .map(label -> position(type, label) + (statement.isBefore() ? 0 : 1))
-            .orElse(labels.size()),
-        statement.label());
-    draft.put(new Definition.EnumType(type.number(), type.name(), labels));
+    draft.put(
+        type.withLabel(
+            statement
+                .neighbor()
+                .map(label -> position(type, label) + (statement.isBefore() ? 0 : 1))
+                .orElse(type.labels().size()),
+            statement.label()));
   }
 
   /// Rows and stored texts hold the label, so all of them change.
@@ -158,13 +163,11 @@ record UserTypes(Draft draft) {
       }
     }
     draft.editAll(one -> relabeled(one, bound, statement));
-    draft.put(new Definition.EnumType(type.number(), type.name(), labels));
+    draft.put(new Definition.EnumType(type.number(), type.name(), labels, type.orders()));
   }
 
   private static Scalar relabeled(Scalar.Column column, SchemaStatement.RenameLabel rename) {
-    ArrayValue.Mapping label = value -> rename.from().equals(value) ? rename.to() : value;
-    Body.Unary<Object, Object> body =
-        value -> value instanceof ArrayValue array ? array.map(label) : label.apply(value);
+    Body.Unary<Object, Object> body = value -> relabeled(value, rename);
     var function =
         new Overload(
             Overload.Kind.FUNCTION,
@@ -212,7 +215,39 @@ record UserTypes(Draft draft) {
                           TableRules.oldAndNew(
                               draft.description(
                                   Dependencies.tableOf(draft.names(), trigger).number())))));
+      case Definition.Routine function ->
+          new Definition.Routine(
+              function.number(),
+              function.name(),
+              function
+                  .source()
+                  .mapParameters(
+                      one ->
+                          one.with(
+                              one.initial().map(sql -> relabeled(sql, one.type(), type, rename)))),
+              function.comment());
       default -> definition;
     };
+  }
+
+  /// The default of a parameter that has a user's type is a literal without a cast.
+  private String relabeled(
+      String initial, String declared, Type<?> type, SchemaStatement.RenameLabel rename) {
+    Type<?> own = draft.catalog().typeOfText(declared);
+    if (!ColumnTypes.element(own).equals(type)
+        || !(StatementParser.expression(initial) instanceof Expr.Literal literal
+            && literal.token().category() == Token.Category.STRING)) {
+      return initial;
+    }
+    Type<Object> erased = own.erased();
+    Object value = erased.parse(literal.token().value(), NeutralContext.INSTANCE);
+    return Token.literal(erased.format(relabeled(value, rename), NeutralContext.INSTANCE));
+  }
+
+  private static Object relabeled(Object value, SchemaStatement.RenameLabel rename) {
+    ArrayValue.Mapping label = one -> rename.from().equals(one) ? rename.to() : one;
+    return value instanceof ArrayValue array
+        ? array.map(label)
+        : requireNonNull(label.apply(value));
   }
 }

@@ -1,11 +1,12 @@
 package meridian.sql.engine.dump;
 
 import java.math.BigDecimal;
-import meridian.sql.engine.schema.FormerStrings;
 import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.kept.FormerStrings;
+import meridian.sql.engine.upgrade.kept.FormerTimes;
 import meridian.sql.syntax.Token;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ final class Literals {
     if (FormerStrings.needsCall(text)) {
       return FormerStrings.call(text) + (type.base() instanceof ArrayType ? "::text[]" : "");
     }
-    return string(text);
+    return FormerTimes.call(text, type.base()).orElseGet(() -> string(text));
   }
 
   /// Returns a string on one line, because editors and version control change line breaks.

@@ -51,6 +51,7 @@ public final class Memory implements AutoCloseable {
     long held;
     long borrowed;
     long reported;
+    boolean hasSpilled;
 
     Budget(long heldMax, long borrowedMax, Pool pool, TemporaryFiles files) {
       this.heldMax = heldMax;
@@ -131,6 +132,16 @@ public final class Memory implements AutoCloseable {
     return budget.held + budget.borrowed;
   }
 
+  /// What the run holds at present. Another thread may ask, and then gets a recent value.
+  public long heldBytes() {
+    return budget.held;
+  }
+
+  /// Whether the run has written a file. Another thread may ask, as for [#heldBytes].
+  public boolean hasSpilled() {
+    return budget.hasSpilled;
+  }
+
   /// Returns the memory for a statement that runs within this one, and shares its budgets.
   public Memory nested() {
     return new Memory(budget, root);
@@ -192,6 +203,7 @@ public final class Memory implements AutoCloseable {
     }
 
     TemporaryFiles.File newFile() {
+      budget.hasSpilled = true;
       files.add(budget.files.create());
       return files.getLast();
     }

@@ -35,19 +35,19 @@ final class OtherFunctions {
     rows.polymorphicComparisons(ANYENUM);
     rows.minAndMax(ANYENUM);
     rows.function("enum_first", ANYENUM)
-        .computes(ANYENUM, call -> end(labels(call)))
+        .computes(ANYENUM, call -> usable(end(labels(call)), call))
         .acceptsNulls()
         .stable();
     rows.function("enum_last", ANYENUM)
-        .computes(ANYENUM, call -> end(labels(call).reversed()))
+        .computes(ANYENUM, call -> usable(end(labels(call).reversed()), call))
         .acceptsNulls()
         .stable();
     rows.function("enum_range", ANYENUM)
-        .computes(ANYARRAY, call -> ArrayValue.of(labels(call)))
+        .computes(ANYARRAY, call -> usable(ArrayValue.of(labels(call)), call))
         .acceptsNulls()
         .stable();
     rows.function("enum_range", ANYENUM, ANYENUM)
-        .computes(ANYARRAY, OtherFunctions::range)
+        .computes(ANYARRAY, call -> usable(range(call), call))
         .acceptsNulls()
         .stable();
 
@@ -75,6 +75,15 @@ final class OtherFunctions {
   private static List<String> labels(Call call) {
     Type<?> type = call.type(0);
     return ((EnumType) type).labels();
+  }
+
+  private static String usable(String label, Call call) {
+    Type<?> type = call.type(0);
+    return ((EnumType) type).usable(label, call.context());
+  }
+
+  private static ArrayValue usable(ArrayValue labels, Call call) {
+    return labels.map(label -> usable((String) label, call));
   }
 
   private static String end(List<String> labels) {

@@ -9,8 +9,8 @@ import static meridian.sql.engine.types.PseudoType.VOID;
 import static meridian.sql.engine.types.TextType.NAME;
 import static meridian.sql.engine.types.TextType.TEXT;
 
+import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.Sequences;
@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The functions that describe or change the session.
 final class SessionFunctions {
-  /// How often a sleeping statement checks whether it has been canceled.
-  private static final long SLEEP_STEP_NANOS = 10_000_000;
 
   private SessionFunctions() {}
 
@@ -92,12 +90,7 @@ final class SessionFunctions {
   }
 
   private static String sleep(Call call) {
-    long start = System.nanoTime();
-    long nanos = (long) (call.get(0, FLOAT8) * 1e9);
-    for (long left = nanos; left > 0; left = nanos - (System.nanoTime() - start)) {
-      call.context().checkCanceled();
-      LockSupport.parkNanos(Math.min(left, SLEEP_STEP_NANOS));
-    }
+    session(call).sleep(Duration.ofNanos(Math.max(0, (long) (call.get(0, FLOAT8) * 1e9))));
     return "";
   }
 

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.engine.catalog.Table;
-import meridian.sql.engine.former.FormerKeys;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Access;
 import meridian.sql.engine.tree.ChangeableTable;
@@ -23,6 +22,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription.ComputedIndex;
+import meridian.sql.engine.upgrade.kept.FormerKeys;
 
 /// Chooses the indexes and the ranges of a scan.
 public final class Indexes {

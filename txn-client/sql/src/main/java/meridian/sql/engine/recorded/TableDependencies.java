@@ -13,6 +13,7 @@ import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.engine.upgrade.former.FormerLexer;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Token;
 
@@ -80,10 +81,17 @@ final class TableDependencies {
     StoredTexts.objects(sql).forEach(number -> add(catalog.get(number)));
     for (Definition one : catalog.definitions().values()) {
       if ((one instanceof Definition.UserType type && type.isUsedIn(sql))
-          || (one instanceof Definition.Routine function && RoutineCatalog.calls(sql, function))) {
+          || (one instanceof Definition.Routine function && calls(sql, function))) {
         add(one);
       }
     }
+  }
+
+  /// Whether a text of formats 1 to 4 calls a function.
+  private static boolean calls(String sql, Definition.Routine function) {
+    return sql.contains(RoutineCatalog.CALL)
+        && FormerLexer.tokens(sql).stream()
+            .anyMatch(token -> token.value().equals(function.signature()));
   }
 
   /// Searches SQL as a user wrote it.

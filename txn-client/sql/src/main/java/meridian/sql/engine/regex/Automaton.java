@@ -41,7 +41,7 @@ final class Automaton {
   @SuppressWarnings("ArrayRecordComponent")
   private record State(Key key, boolean isDead, @Nullable Transition[] next) {}
 
-  private final Program program;
+  final Program program;
   private final boolean isAnchored;
   private final Map<Key, State> states = new ConcurrentHashMap<>();
   private final Map<Side, State> initial = new EnumMap<>(Side.class);

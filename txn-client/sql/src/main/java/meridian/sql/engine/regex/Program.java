@@ -1,6 +1,8 @@
 package meridian.sql.engine.regex;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 import meridian.sql.engine.regex.Node.Anchor;
@@ -39,6 +41,44 @@ final class Program {
   Program(Node pattern, boolean isBackward) {
     this.isBackward = isBackward;
     this.start = compile(pattern, ACCEPT);
+  }
+
+  /// Counts the transitions that would remain without empty ones, and stops beyond a limit.
+  long directTransitions(long limit) {
+    var sources = new BitSet();
+    for (Instruction one : instructions) {
+      if (one instanceof Read(_, int next)) {
+        sources.set(next);
+      }
+    }
+    long count = 0;
+    for (int from = sources.nextSetBit(0);
+        from >= 0 && count <= limit;
+        from = sources.nextSetBit(from + 1)) {
+      count += reachedWithoutReading(from).cardinality();
+    }
+    return count;
+  }
+
+  private BitSet reachedWithoutReading(int from) {
+    var reached = new BitSet();
+    var open = new ArrayDeque<>(List.of(from));
+    while (!open.isEmpty()) {
+      int number = open.pop();
+      if (!reached.get(number)) {
+        reached.set(number);
+        switch (instructions.get(number)) {
+          case Fork(int first, int second) -> {
+            open.push(first);
+            open.push(second);
+          }
+          case Check(_, int next) -> open.push(next);
+          case Look(_, int next) -> open.push(next);
+          case Accept _, Read _ -> {}
+        }
+      }
+    }
+    return reached;
   }
 
   /// Adds the instructions that match `node` and continue at `next`, and returns the first one.

@@ -6,6 +6,9 @@ import meridian.sql.syntax.SqlError;
 
 /// A compiled regular expression, which threads can share.
 public final class Regex {
+  /// PostgreSQL removes the empty transitions of a pattern, and fails if that leaves a few million.
+  private static final int TRANSITIONS_MAX = 1_000_000;
+
   final Part root;
   final int groups;
   final Options options;
@@ -26,6 +29,9 @@ public final class Regex {
     groups = parser.groups;
     this.options = parser.options;
     ends = new Automaton(tree, false, false);
+    if (ends.program.directTransitions(TRANSITIONS_MAX) > TRANSITIONS_MAX) {
+      throw tooComplex();
+    }
     starts = new Automaton(tree, true, false);
     lookarounds =
         parser.lookarounds.stream()

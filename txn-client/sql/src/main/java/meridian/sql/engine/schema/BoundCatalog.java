@@ -25,6 +25,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.kept.FormerFunctions;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;

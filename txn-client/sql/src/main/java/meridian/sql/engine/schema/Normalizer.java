@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.engine.bind.Binder;
@@ -53,10 +54,10 @@ public record Normalizer(BoundCatalog catalog, Context context) {
     String source = withoutRegclass(sql);
     StatementParser.Located<Expr> parsed = StatementParser.locatedExpression(source);
     var meanings = new Meanings();
+    var text = new TokenText(source);
+    refuseRegclass(text);
     Scalar value =
         bind(new Binder(catalog.withSystem(), context, meanings), parsed.tree(), rows, target);
-
-    var text = new TokenText(source);
     meanings.names.forEach(
         (offset, meaning) -> column(text, text.at(offset), meaning, rows.size()));
     objects(text, parsed, meanings, true);
@@ -148,6 +149,21 @@ public record Normalizer(BoundCatalog catalog, Context context) {
     throw SqlError.unsupported(
         "storing this text (" + reason + ")",
         "give each table an alias, and call functions as name(arguments)");
+  }
+
+  /// A constant of `regclass` cannot be stored. Binding would also refuse it, except that it does
+  /// not find a table that the same statement creates.
+  private static void refuseRegclass(TokenText text) {
+    for (int i = 0; i < text.size(); i++) {
+      if (text.get(i).is("REGCLASS")) {
+        int start = text.get(i - 1).is(".") ? i - 2 : i;
+        if (IntStream.of(start - 2, i + 1, i + 2)
+            .anyMatch(at -> text.get(at).category() == Token.Category.STRING)) {
+          throw SqlError.unsupported(
+              "a constant of type regclass in a definition", "cast it from text");
+        }
+      }
+    }
   }
 
   /// Removes the cast from `nextval('s'::regclass)`, which is how dumps write it.

@@ -40,6 +40,11 @@ public final class Oids {
     return oid >= FIRST && (oid - FIRST) % PER_DEFINITION == 0;
   }
 
+  /// Returns the oid of the relation whose rows have a type.
+  public static int ofRelation(int rowType) {
+    return rowType - ROW_TYPE;
+  }
+
   /// Returns the definition whose block has an oid.
   public static Optional<Definition> owner(Catalog stored, int oid) {
     long offset = Integer.toUnsignedLong(oid) - FIRST;

@@ -16,6 +16,7 @@ import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.kept.FormerFunctions;
 import meridian.sql.syntax.Identifiers;
 
 /// Resolves the names in a stored text, where a user's object is found only by its number.

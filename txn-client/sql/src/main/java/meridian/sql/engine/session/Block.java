@@ -18,6 +18,7 @@ import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.table.Isolation;
 import meridian.sql.engine.table.RowLocks;
 import meridian.sql.engine.types.SqlState;
@@ -40,8 +41,7 @@ final class Block {
   /// Undoes what the transaction has changed in the session.
   private Runnable restoreSession;
 
-  /// Whether the session's previous transaction has failed to commit.
-  private final boolean isRetry;
+  private final BlockHistory history;
 
   /// The savepoints, oldest first. Each hides the earlier ones of its name.
   private final List<Savepoint> savepoints = new ArrayList<>();
@@ -55,6 +55,15 @@ final class Block {
   private boolean isReadCommitted;
   private boolean beganReadOnly;
 
+  /// Whether it is serializable, but reads the latest versions instead of a snapshot. Its reads are
+  /// then validated before a statement shows what they have found. See [BlockHistory].
+  private boolean readsLatest;
+
+  /// How many statements were a [#change] that has found its row, and how many were not.
+  private int keyedChanges;
+
+  private int otherStatements;
+
   /// Whether it has imported or exported its snapshot.
   private boolean hasSharedSnapshot;
 
@@ -64,10 +73,10 @@ final class Block {
 
   boolean hasFailed;
 
-  Block(Environment environment, DisabledKeys disabledKeys, boolean isRetry) {
+  Block(Environment environment, DisabledKeys disabledKeys, BlockHistory history) {
     this.disabledKeys = disabledKeys;
     this.environment = environment;
-    this.isRetry = isRetry;
+    this.history = history;
     this.state =
         new TransactionState(
             environment.statementTime, environment.catalogs.confirmed(), environment.temporary);
@@ -84,7 +93,12 @@ final class Block {
   /// Returns the key-value transaction. It reads a snapshot with every acknowledged commit, unless
   /// SET READS allows an older one. At READ COMMITTED, each statement confirms its own reads.
   OpenTransaction atStore() {
+    return atStore(false);
+  }
+
+  private OpenTransaction atStore(boolean prefersLatest) {
     if (open == null) {
+      readsLatest = false;
       Settings settings = environment.settings;
       settings.fixModes();
       boolean allowsOlder =
@@ -95,7 +109,7 @@ final class Block {
       Database store = environment.store();
       if (isReadCommitted) {
         open = store.beginUnconfirmed(LIFETIME);
-      } else if (allowsOlder && !isRetry) {
+      } else if (allowsOlder && !history.isRetry()) {
         // That snapshot may be a second old, so a retry that used it could conflict again.
         open = store.begin(LIFETIME, ReadOptions.SESSION);
       } else if (allowsOlder || beganReadOnly || settings.isStronger()) {
@@ -103,7 +117,9 @@ final class Block {
         // PostgreSQL, this snapshot does not move for a lock.
         open = store.begin(LIFETIME, ReadOptions.current(SqlKeyLayout::wholeTablespace));
       } else {
-        open = store.begin(LIFETIME);
+        // A validation would have to reach the leaders, which may be in another region.
+        readsLatest = prefersLatest && !environment.kv.hasLeftRegion();
+        open = readsLatest ? store.beginUnconfirmed(LIFETIME) : store.begin(LIFETIME);
       }
       if (!beganReadOnly) {
         journal = Optional.of(new Journal(environment, state.time));
@@ -113,7 +129,37 @@ final class Block {
   }
 
   <T> T run(Portal portal, boolean locksRows, boolean isQuery, Function<Running, T> work) {
+    otherStatements++;
+    T result = runUnconfirmed(portal, locksRows, isQuery, work);
+    confirmAnswer();
+    return result;
+  }
+
+  /// Runs a change that [shows only that its row exists][PreparedQuery#showsOnlyExistence]. If it
+  /// succeeds, it is enough that the commit validates its reads.
+  StatementResult change(Portal portal, Function<Running, StatementResult> work) {
+    atStore(history.favorsLatest());
+    StatementResult result = runUnconfirmed(portal, true, false, work);
+    if (result.count() > 0) {
+      keyedChanges++;
+    } else {
+      otherStatements++;
+      confirmAnswer();
+    }
+    return result;
+  }
+
+  private void confirmAnswer() {
+    if (readsLatest) {
+      confirm(atStore());
+    }
+  }
+
+  private <T> T runUnconfirmed(
+      Portal portal, boolean locksRows, boolean isQuery, Function<Running, T> statement) {
     OpenTransaction tx = atStore();
+    Function<Running, T> work =
+        readsLatest ? running -> statement.apply(atLeaders(running)) : statement;
     Settings settings = environment.settings;
     var isolation =
         new Isolation(
@@ -141,7 +187,7 @@ final class Block {
       if (!isReadCommitted
           && StoreErrors.mayDependOnRows(failed)
           && !(isQuery && tx.snapshot().isPresent())) {
-        confirmError(tx);
+        confirm(tx);
       }
       throw failed;
     } catch (RetriableException failed) {
@@ -149,8 +195,15 @@ final class Block {
     }
   }
 
-  /// Throws unless current data would give the error of the last statement too.
-  private void confirmError(Transaction tx) {
+  /// A replica that lags would only make the validation fail.
+  private static Running atLeaders(Running running) {
+    running.storage().locks().ifPresent(RowLocks::readAtLeaders);
+    return running;
+  }
+
+  /// Throws unless current data would give all answers so far, including any error of the last
+  /// statement.
+  private void confirm(Transaction tx) {
     try {
       environment.store().validateReads(tx);
     } catch (RetriableException outdated) {
@@ -405,6 +458,7 @@ final class Block {
   }
 
   private void end() {
+    history.record(keyedChanges, otherStatements);
     environment.endTransaction();
     held.ifPresent(Snapshot::close);
     leaveStore();

@@ -1,13 +1,10 @@
 package meridian.sql.engine.session;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.client.MeridianException;
 import meridian.model.Limits;
-import meridian.sql.copy.CopyReader;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
@@ -23,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// A running COPY FROM STDIN, to which [Session#write] passes the data. It keeps the rows until it
 /// loads them, because a statement that starts again needs them again.
 public final class CopyIn {
-  /// Small chunks are joined, so that the queue takes little more memory than its data.
-  private static final int CHUNK_BYTES_MIN = 4 << 10;
 
   /// Escapes can make the data several times as large as the stored rows. Beyond this size, an
   /// atomic COPY is refused without waiting for its end.
@@ -39,12 +34,7 @@ public final class CopyIn {
   private final Transactions transactions;
   private final Portal portal;
   private final int columns;
-  private final CopyReader reader;
-
-  /// The data that the reader has not taken yet.
-  private final ArrayDeque<ByteBuffer> chunks = new ArrayDeque<>();
-
-  private long queuedBytes;
+  private final CopyFeed feed;
 
   /// The received rows, in which each field is an array of bytes.
   private final RowBuffer rows;
@@ -53,8 +43,6 @@ public final class CopyIn {
   private final Optional<DividedCopy> pieces;
 
   private long received;
-  private boolean hasHeaderPending;
-  private boolean hasEnded;
 
   CopyIn(
       Request.CopyIn request, Environment environment, Transactions transactions, Portal portal) {
@@ -63,7 +51,7 @@ public final class CopyIn {
     this.environment = environment;
     this.transactions = transactions;
     this.portal = portal;
-    this.hasHeaderPending = request.options().hasHeader();
+
     if (environment.settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "cannot execute COPY FROM in a read-only transaction");
@@ -71,7 +59,8 @@ public final class CopyIn {
     // The data cannot be read again, so the number of its columns must be current.
     transactions.block().ifPresent(Block::preferCurrentDefinitions);
     this.columns = transactions.currentPlan(this::plan, portal).inputColumns().size();
-    this.reader = new CopyReader(request.options().format(), columns, this::nextChunk);
+    this.feed = new CopyFeed(request.options(), columns, environment.options.quota().memory());
+    portal.onClose(feed::close);
     Memory memory = environment.options.memory().get();
     portal.onClose(memory::close);
     this.rows = new RowBuffer(memory.open());
@@ -91,27 +80,21 @@ public final class CopyIn {
 
   void write(byte[] data) {
     environment.cancellation.check();
-    if (hasEnded) {
-      return; // PostgreSQL ignores what follows the end marker of a text.
-    }
+
     portal.copiedBytes += data.length;
     if (pieces.isEmpty() && portal.copiedBytes > ATOMIC_BYTES_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED
           .error("the data of COPY is too large for one transaction")
           .with(SqlError.Part.HINT, HINT);
     }
-    enqueue(copy.lineEncoding().toUtf8(data));
-    // The reader cannot wait, so it reads a row only if the largest one would be complete.
-    while (!hasEnded && queuedBytes > CopyReader.LOOKAHEAD_BYTES_MAX) {
-      readRow();
-    }
+    feed.add(copy.lineEncoding().toUtf8(data));
+    readRows();
   }
 
   void finish() {
-    while (!hasEnded) {
-      environment.cancellation.check();
-      readRow();
-    }
+    feed.end();
+    readRows();
+    feed.close();
     portal.setResult(
         pieces.isPresent()
             ? StatementResult.of("COPY", located(pieces.get()::finish))
@@ -121,45 +104,23 @@ public final class CopyIn {
                         .withHint(() -> load(rows::reader), () -> HINT)));
   }
 
-  private void enqueue(byte[] data) {
-    queuedBytes += data.length;
-    ByteBuffer last = chunks.peekLast();
-    if (last == null || last.remaining() < data.length) {
-      last = ByteBuffer.allocate(Math.max(data.length, CHUNK_BYTES_MIN));
-      chunks.add(last);
-    }
-    last.put(data);
-  }
-
-  private Optional<ByteBuffer> nextChunk() {
-    Optional<ByteBuffer> next = Optional.ofNullable(chunks.poll()).map(ByteBuffer::flip);
-    queuedBytes -= next.map(ByteBuffer::remaining).orElse(0);
-    return next;
-  }
-
-  private void readRow() {
-    Optional<@Nullable Object[]> row = located(this::nextRow);
-    if (row.isPresent()) {
+  private void readRows() {
+    for (var next = located(this::nextRow); next.isPresent(); next = located(this::nextRow)) {
+      @Nullable Object[] row = next.get();
+      environment.cancellation.check();
       received++;
       var _ =
           located(
               () -> {
-                pieces.ifPresentOrElse(all -> all.add(row.get()), () -> rows.add(row.get()));
-                return row;
+                pieces.ifPresentOrElse(all -> all.add(row), () -> rows.add(row));
+                return true;
               });
     }
   }
 
   private Optional<@Nullable Object[]> nextRow() {
     try {
-      if (hasHeaderPending) {
-        hasHeaderPending = false;
-        reader.skipHeader();
-        return Optional.empty();
-      }
-      var fields = reader.next();
-      hasEnded = fields.isEmpty();
-      return fields.map(row -> row.stream().map(field -> field.orElse(null)).toArray());
+      return feed.next().map(row -> row.stream().map(field -> field.orElse(null)).toArray());
     } catch (SqlError malformed) {
       throw malformed.inRow(received + 1 - committed());
     }

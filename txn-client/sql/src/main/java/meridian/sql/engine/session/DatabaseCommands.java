@@ -28,10 +28,14 @@ record DatabaseCommands(Utilities.Host host) {
     Environment environment = host.environment();
     host.refuseInTransaction(command);
     environment.requireWritable(command);
+    String ownName = environment.databaseName();
     if (!commit(statement)) {
       environment.notice(
           "NOTICE",
           new SqlError("00000", "database \"" + statement.name() + "\" does not exist, skipping"));
+    }
+    if (statement instanceof Control.AlterDatabase(String name, var to) && name.equals(ownName)) {
+      to.ifPresent(environment::renameDatabase);
     }
     if (statement instanceof Control.CreateDatabase create) {
       create.warnings().forEach(environment::warn);

@@ -244,6 +244,11 @@ final class Environment {
     return databaseName;
   }
 
+  void renameDatabase(String name) {
+    databaseName = name;
+    catalogs.discardPlans();
+  }
+
   /// Lists all databases, unless the user may only use the default one.
   Optional<Map<String, DatabaseId>> databases() {
     try {

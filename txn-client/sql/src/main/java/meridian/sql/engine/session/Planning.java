@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;
@@ -14,6 +15,7 @@ import meridian.sql.catalog.Tablespaces;
 import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
+import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Peers;
 import meridian.sql.engine.types.SessionFacts;
 import meridian.sql.engine.types.SessionServices;
@@ -139,6 +141,26 @@ class Planning implements StorageContext, SessionFacts {
   @Override
   public SystemObjects objects() {
     return catalog().objects();
+  }
+
+  @Override
+  public boolean isNewLabel(EnumType type, String label) {
+    return state.newLabels.contains(type.oid(), label);
+  }
+
+  @Override
+  public void sleep(Duration time) {
+    var _ =
+        environment.cancellation.interruptibly(
+            () -> {
+              try {
+                environment.options.sleeper().sleep(time);
+                return time;
+              } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw SqlState.QUERY_CANCELED.error("canceling statement due to an interrupt");
+              }
+            });
   }
 
   @Override

@@ -40,7 +40,10 @@ public final class Portal implements AutoCloseable {
   boolean hasStarted;
   boolean hasCommitted;
 
-  /// The size of the data that it has taken from COPY, or from an [InsertBatch].
+  /// How many blocks with exception handlers its statement is in.
+  int handlers;
+
+  /// The size of the data that it has taken from COPY, or from a [StatementBatch].
   long copiedBytes;
 
   Optional<CopyIn> copyIn = Optional.empty();

@@ -3,6 +3,7 @@ package meridian.sql.engine.session;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import meridian.sql.engine.types.SqlState;
 
 /// The statements that a session has prepared, by PREPARE or through the protocol. The empty name
@@ -17,13 +18,16 @@ public final class PreparedStatements {
     this.quota = quota;
   }
 
+  public Optional<Prepared> find(String name) {
+    return Optional.ofNullable(byName.get(name)).map(Entry::statement);
+  }
+
   public Prepared get(String name) {
-    Entry entry = byName.get(name);
-    if (entry == null) {
-      throw SqlState.INVALID_SQL_STATEMENT_NAME.error(
-          "prepared statement \"%s\" does not exist", name);
-    }
-    return entry.statement();
+    return find(name)
+        .orElseThrow(
+            () ->
+                SqlState.INVALID_SQL_STATEMENT_NAME.error(
+                    "prepared statement \"%s\" does not exist", name));
   }
 
   public void add(String name, Prepared statement) {

@@ -86,7 +86,13 @@ final class Running extends Planning implements Definer.Step {
       throw SqlError.unsupported(
           "a change in a function that is not volatile", "declare it VOLATILE");
     }
-    return statement.execute(parameters, isVolatile ? nested() : this, memory);
+    Supplier<StatementResult> run =
+        () -> statement.execute(parameters, isVolatile ? nested() : this, memory);
+    return storage
+        .locks()
+        .filter(_ -> portal.handlers > 0 && statement.changesRows())
+        .map(locks -> locks.lockingAtOnce(run))
+        .orElseGet(run);
   }
 
   @Override
@@ -116,17 +122,29 @@ final class Running extends Planning implements Definer.Step {
   }
 
   Running nested() {
-    return new Running(environment, state, storage.nested(), writer, portal);
+    return with(storage.nested());
+  }
+
+  /// Returns the context of another command of this run.
+  Running with(Storage command) {
+    return new Running(environment, state, command, writer, portal);
+  }
+
+  boolean isIn(Portal other) {
+    return portal.equals(other);
   }
 
   @Override
   public <T> T subtransaction(Supplier<T> work) {
     Runnable undo = savepoint();
+    portal.handlers++;
     try {
       return work.get();
     } catch (SqlError failed) {
       undo.run();
       throw failed;
+    } finally {
+      portal.handlers--;
     }
   }
 
@@ -203,6 +221,7 @@ final class Running extends Planning implements Definer.Step {
     }
     GrantTransfers.record(transaction(), before, changed);
     state.hasDefined = true;
+    state.newLabels = state.newLabels.after(before, changed);
     changed.all(Definition.Dropped.class).stream()
         .filter(one -> !one.equals(before.definitions().get(one.number())))
         .forEach(one -> state.drops.add(one.number()));

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.client.Database;
-import meridian.client.MeridianException;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.coordination.Notification;
@@ -18,7 +17,6 @@ import meridian.sql.copy.ClientEncoding;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.Steps;
 import meridian.sql.engine.eval.Memory;
-import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Peers;
@@ -46,9 +44,15 @@ public final class Session implements AutoCloseable {
       String user,
       int processId,
       InstantSource clock,
+      Sleeper sleeper,
       Supplier<Memory> memory,
       Quota quota,
       Consumer<Notice> notices) {}
+
+  /// Lets time pass on the session's clock, for `pg_sleep`. A cancellation interrupts it.
+  public interface Sleeper {
+    void sleep(Duration time) throws InterruptedException;
+  }
 
   /// A message that is not an error, with a severity such as `WARNING`.
   public record Notice(String severity, SqlError message) {}
@@ -66,7 +70,9 @@ public final class Session implements AutoCloseable {
   private final Transactions transactions;
   private final PreparedStatements statements;
   private final Commands commands;
-  private final InsertBatch inserts;
+  private final StatementBatch batch;
+  private final Guard guard;
+  private final Preparer preparer;
   private final Set<Portal> portals = new LinkedHashSet<>();
 
   public Session(Database connection, Options options) {
@@ -74,7 +80,9 @@ public final class Session implements AutoCloseable {
     this.transactions = new Transactions(environment);
     this.statements = new PreparedStatements(options.quota());
     this.commands = new Commands(environment, transactions, statements, this::newPortal);
-    this.inserts = new InsertBatch(environment, transactions);
+    this.batch = new StatementBatch(environment, transactions);
+    this.guard = new Guard(environment, transactions, batch);
+    this.preparer = new Preparer(guard, commands, this::newPortal);
   }
 
   /// Applies the parameters of a startup message, as the values that RESET returns to.
@@ -82,7 +90,7 @@ public final class Session implements AutoCloseable {
   /// @param defaults the owner's values of settings, which ALTER DATABASE, ALTER ROLE and the
   ///   parameters can override
   public void configure(Map<String, String> defaults, Map<String, String> parameters) {
-    guarded(
+    guard.run(
         () -> {
           defaults.forEach(
               (name, value) ->
@@ -161,7 +169,7 @@ public final class Session implements AutoCloseable {
 
   /// Runs one statement that has no parameters.
   public Portal execute(String sql) {
-    return execute(prepare(single(sql), List.of(), false), List.of());
+    return execute(preparer.prepare(preparer.single(sql), List.of(), false), List.of());
   }
 
   /// @param parameters a value of each of the statement's [types][Prepared#parameterTypes]
@@ -175,82 +183,9 @@ public final class Session implements AutoCloseable {
   ///
   /// @param parameterTypes those that the client declares; `unknown` leaves one open
   public Prepared prepare(String sql, List<Type<?>> parameterTypes) {
-    Prepared statement = prepare(single(sql), parameterTypes, true);
-    describe(statement, true);
+    Prepared statement = preparer.prepare(preparer.single(sql), parameterTypes, true);
+    preparer.describe(statement, true);
     return statement;
-  }
-
-  /// Parses a statement of a script.
-  ///
-  /// @param resolves whether to [#resolve] it too
-  public Prepared prepare(Source source, List<Type<?>> parameterTypes, boolean resolves) {
-    Prepared statement =
-        guarded(
-            () -> {
-              boolean isStandard = environment.settings.isOn(Setting.STANDARD_STRINGS);
-              String text = isStandard ? source.text() : source.withEscapeStrings();
-              return new Prepared(RequestParser.parse(text), parameterTypes, source);
-            });
-    if (resolves) {
-      resolve(statement);
-    }
-    return statement;
-  }
-
-  /// Returns the one statement of a text.
-  public Source single(String sql) {
-    return guarded(
-        () -> {
-          List<Source> all = Source.split(sql);
-          if (all.size() > 1) {
-            throw SqlState.SYNTAX_ERROR.error(
-                "cannot insert multiple commands into a prepared statement");
-          }
-          return all.getFirst();
-        });
-  }
-
-  /// Resolves the names in a statement, and infers its types. That usually needs no round trip, so
-  /// the types may be outdated until the statement is described or runs.
-  public void resolve(Prepared statement) {
-    statement(
-        () -> {
-          if (admitted(statement.request) instanceof Request.Data) {
-            var _ = transactions.bind(statement::plan);
-          } else {
-            commands.describe(statement);
-          }
-        });
-  }
-
-  /// Fixes the columns of a statement's result under the current definitions, for a client that
-  /// will rely on them.
-  ///
-  /// @param includesParameters whether the client asks about the statement itself, rather than a
-  ///   portal. It is then told the types of the parameters too, and any new columns.
-  public void describe(Prepared statement, boolean includesParameters) {
-    statement(
-        () -> {
-          if (!(admitted(statement.request) instanceof Request.Data)) {
-            commands.describe(statement);
-            return;
-          }
-          try (Portal scratch = newPortal(Portal.Binding.NONE)) {
-            Runnable planning = () -> transactions.currentPlan(statement::plan, scratch);
-            if (includesParameters) {
-              statement.refixFields(planning);
-              statement.describe(statement.fields(), statement.parameterTypes());
-            } else {
-              planning.run();
-              statement.fixFields(statement.fields());
-            }
-          }
-        });
-  }
-
-  /// Finds the types that a client declares for parameters. The oid 0 leaves one open.
-  public List<Type<?>> types(List<Integer> oids) {
-    return guarded(() -> DeclaredTypes.of(oids, transactions));
   }
 
   /// Creates a portal among the [#cursors], and checks its arguments.
@@ -258,9 +193,9 @@ public final class Session implements AutoCloseable {
   /// @param isHeld whether it outlives its transaction
   public Portal bind(String name, Portal.Binding binding, boolean isHeld) {
     Prepared statement = binding.statement();
-    statement(
+    guard.statement(
         () -> {
-          boolean isData = admitted(statement.request) instanceof Request.Data;
+          boolean isData = guard.admitted(statement.request) instanceof Request.Data;
           if (!statement.parameterTypes().isEmpty()) {
             var _ =
                 transactions.bind(
@@ -280,16 +215,22 @@ public final class Session implements AutoCloseable {
 
   /// Runs the statement of a portal, and closes the portal if that fails.
   public void start(Portal portal) {
+    start(portal, Sequel.NONE);
+  }
+
+  /// Like [#start(Portal)], for a statement that may be repeated at once with other arguments.
+  public void start(Portal portal, Sequel sequel) {
     Prepared statement = portal.binding().statement();
     try {
-      statement(
+      guard.statement(
           () -> {
-            admitted(statement.request);
+            guard.admitted(statement.request);
             portal.hasStarted = true;
             portal.time = environment.statementTime;
             StatementResult result =
-                inserts.execute(
+                batch.execute(
                     portal,
+                    sequel,
                     () -> commands.execute(statement, portal.binding().arguments(), portal));
             if (statement.request instanceof Request.Data) {
               statement.fixFields(result.fields());
@@ -309,12 +250,12 @@ public final class Session implements AutoCloseable {
 
   /// Passes data to a COPY FROM STDIN.
   public void write(CopyIn copy, byte[] data) {
-    guarded(() -> copy.write(data));
+    guard.run(() -> copy.write(data));
   }
 
   /// Ends the data of a COPY FROM STDIN, and gives its portal the result.
   public void finish(CopyIn copy) {
-    statement(copy::finish);
+    guard.statement(copy::finish);
   }
 
   /// Makes the next statement a part of an implicit transaction, unless BEGIN has started an
@@ -322,7 +263,7 @@ public final class Session implements AutoCloseable {
   public void joinImplicit(Prepared next, boolean isLast) {
     if (!isLast) {
       environment.statementTime = environment.now();
-      guarded(transactions::beginImplicit);
+      guard.run(transactions::beginImplicit);
     } else if (!(next.request instanceof Request.Begin || next.request instanceof Request.End)) {
       transactions.bypassUnusedBlock();
     }
@@ -339,7 +280,11 @@ public final class Session implements AutoCloseable {
       if (transactions.block().isEmpty()) {
         transactions.endImplicit(scratch); // It cannot fail, and needs no timer.
       } else if (!transactions.isExplicit()) {
-        statement(() -> transactions.endImplicit(scratch));
+        guard.statement(
+            () -> {
+              batch.requireAnswered();
+              transactions.endImplicit(scratch);
+            });
       }
     }
   }
@@ -353,7 +298,7 @@ public final class Session implements AutoCloseable {
   /// Gives the next statement of a script the whole timeout, unless the script has been canceled.
   public void nextStatement() {
     cursors().endStatement(false);
-    guarded(() -> environment.cancellation.renew(environment.timeout()));
+    guard.run(() -> environment.cancellation.renew(environment.timeout()));
   }
 
   public void endStatement() {
@@ -364,7 +309,13 @@ public final class Session implements AutoCloseable {
   /// Aborts the transaction after an error that the session has not seen itself.
   public void fail() {
     cursors().endStatement(true);
-    transactions.fail();
+    guard.fail();
+  }
+
+  /// Declares that the executions which a [Sequel] has promised will not all follow. If they have
+  /// run already, the next statement fails, so that their changes cannot commit.
+  public void abandonSequel() {
+    batch.abandon();
   }
 
   public PreparedStatements statements() {
@@ -376,8 +327,8 @@ public final class Session implements AutoCloseable {
     return environment.steps;
   }
 
-  public InsertBatch inserts() {
-    return inserts;
+  public Preparer preparer() {
+    return preparer;
   }
 
   public Cursors cursors() {
@@ -386,7 +337,7 @@ public final class Session implements AutoCloseable {
 
   /// Returns the context in which the client's values are parsed and formatted.
   public Context context() {
-    return guarded(transactions::planning);
+    return guard.get(transactions::planning);
   }
 
   /// Returns the latest committed definitions that the session has loaded.
@@ -396,7 +347,7 @@ public final class Session implements AutoCloseable {
 
   /// Returns all current definitions. An open transaction reads them, so its commit validates them.
   public Catalog catalog() {
-    return guarded(
+    return guard.get(
         () -> {
           transactions.block().ifPresentOrElse(Block::readCatalog, environment.catalogs::refresh);
           return transactions.bind(Catalogs::requireWhole);
@@ -404,10 +355,7 @@ public final class Session implements AutoCloseable {
   }
 
   public Status status() {
-    if (!transactions.isExplicit()) {
-      return Status.IDLE;
-    }
-    return transactions.block().orElseThrow().hasFailed ? Status.FAILED : Status.IN_TRANSACTION;
+    return transactions.status();
   }
 
   /// Cancels the running statement, if there is one.
@@ -432,6 +380,7 @@ public final class Session implements AutoCloseable {
     environment.cancellation.end();
     List.copyOf(portals).forEach(Portal::close);
     statements.clear();
+    batch.clear();
     try {
       transactions.rollback();
     } finally {
@@ -440,9 +389,9 @@ public final class Session implements AutoCloseable {
   }
 
   private List<@Nullable Object[]> fetch(Portal portal, StatementResult result, int max) {
-    return guarded(
+    return guard.get(
         () -> {
-          admitted(portal.binding().statement().request);
+          guard.admitted(portal.binding().statement().request);
           if (portal.isClosed()) {
             throw SqlState.INVALID_CURSOR_NAME.error("the result has been closed");
           }
@@ -453,69 +402,7 @@ public final class Session implements AutoCloseable {
         });
   }
 
-  private Request admitted(Request request) {
-    if (status() == Status.FAILED
-        && !(request instanceof Request.Recovery)
-        && !(request instanceof Request.Empty)) {
-      throw SqlState.IN_FAILED_SQL_TRANSACTION.error(
-          "current transaction is aborted, commands ignored until end of transaction block");
-    }
-    return request;
-  }
-
   private Portal newPortal(Portal.Binding binding) {
     return new Portal(environment, portals, binding);
-  }
-
-  private void statement(Runnable work) {
-    environment.statementTime = environment.now();
-    if (transactions.block().isEmpty() && environment.statistics.takeChange()) {
-      environment.catalogs.discardPlans();
-    }
-    try {
-      guarded(work);
-    } finally {
-      if (transactions.block().isEmpty()) {
-        environment.endTransaction();
-      }
-    }
-  }
-
-  private void guarded(Runnable work) {
-    guarded(
-        () -> {
-          work.run();
-          return true;
-        });
-  }
-
-  /// Applies the timeout to some work, and fails the open transaction if the work fails.
-  private <T> T guarded(Supplier<T> work) {
-    try {
-      return environment.cancellation.during(environment.timeout(), work);
-    } catch (RuntimeException failed) {
-      RuntimeException reported = transactions.reported(translated(failed));
-      transactions.fail();
-      throw reported;
-    } finally {
-      environment.sendNotices();
-    }
-  }
-
-  private RuntimeException translated(RuntimeException failure) {
-    return switch (failure) {
-      case MeridianException ofStore ->
-          StoreErrors.translated(
-              ofStore,
-              transactions
-                  .block()
-                  .map(block -> block.state.catalog)
-                  .orElse(environment.catalogs.cached()));
-      case SqlError invalid -> NameSuggestions.with(invalid, knownCatalog());
-      // A snapshot has the definitions of its own time, so its stamps cannot be outdated.
-      case Rerun _ ->
-          new SqlError("XX001", "a table's stamp differs from its definition: run CHECK TABLE");
-      default -> failure;
-    };
   }
 }

@@ -133,7 +133,10 @@ final class SettingValues {
   static String encoding(String text) {
     return ClientEncoding.named(text)
         .orElseThrow(
-            () -> invalid(text, "UTF8, or a single-byte encoding such as LATIN1 or WIN1252"))
+            () ->
+                ClientEncoding.isMissing(text)
+                    ? SqlError.unsupported("the encoding " + text, ClientEncoding.CHOICES)
+                    : invalid(text, "UTF8, or a single-byte encoding such as LATIN1 or WIN1252"))
         .name();
   }
 

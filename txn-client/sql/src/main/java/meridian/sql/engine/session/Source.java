@@ -58,6 +58,11 @@ public record Source(String text, int charactersBefore, int tokens) {
     boolean hasBody = all.getFirst().is("DO");
     for (Token token : all) {
       hasBody |= token.is("FUNCTION");
+      if (token.category() == Token.Category.STRING
+          && text.regionMatches(true, token.start(), "U&", 0, 2)) {
+        throw SqlError.unsupported(
+            "a string with Unicode escapes", "set standard_conforming_strings to on");
+      }
       if (token.category() != Token.Category.STRING || !token.value().contains("\\")) {
         continue;
       }

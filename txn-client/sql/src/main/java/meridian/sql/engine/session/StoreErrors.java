@@ -52,17 +52,31 @@ public final class StoreErrors {
           "permission denied: " + refusal(user, isWrite ? "write" : "read", key, catalog);
       case RefusalDetail.MissingMemberRight(var member, var key) ->
           "permission denied: " + memberRefusal(member, key, catalog);
-      case RefusalDetail.Plain _
-          when error.errorReason() == ErrorReason.CONFLICT
-              && error.key().equals(Optional.of(SqlKeyLayout.version(catalog.database()))) ->
-          "could not serialize access: another session has changed a definition of this database since the transaction read them";
       case RefusalDetail.Plain _ ->
-          error.errorReason() == ErrorReason.CONFLICT
-                  && error.key().flatMap(SqlKeyLayout::tableOf).isPresent()
-              ? "could not serialize access: another session has changed %s since it was read"
-                  .formatted(tableOf(error.key().get(), catalog))
-              : String.valueOf(error.getMessage());
+          error
+              .key()
+              .filter(
+                  key ->
+                      error.errorReason() == ErrorReason.CONFLICT && SqlKeyLayout.isReserved(key))
+              .map(
+                  key ->
+                      "could not serialize access: another session has changed "
+                          + changed(key, catalog))
+              .orElse(String.valueOf(error.getMessage()));
     };
+  }
+
+  /// Names the subject of a conflict at a key, or at a range that begins with it.
+  private static String changed(Key key, Catalog catalog) {
+    if (key.startsWith(SqlKeyLayout.catalog(catalog.database()))) {
+      return "a definition of this database since the transaction read them";
+    }
+    return catalog.all(Definition.Sequence.class).stream()
+            .filter(sequence -> key.equals(SqlKeyLayout.counter(sequence.number())))
+            .map(sequence -> "sequence " + sequence.name())
+            .findFirst()
+            .orElseGet(() -> tableOf(key, catalog))
+        + " since it was read";
   }
 
   /// Returns the error message for a user who was denied access to a key.

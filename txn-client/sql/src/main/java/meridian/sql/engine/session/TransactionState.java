@@ -27,6 +27,7 @@ final class TransactionState {
   final Temporaries temporary;
 
   boolean hasDefined;
+  NewLabels newLabels = NewLabels.NONE;
 
   /// The numbers of the sequences that it has dropped, and of its records of keys to delete.
   final Set<Long> drops = new HashSet<>();
@@ -68,11 +69,13 @@ final class TransactionState {
   Runnable savepoint() {
     Catalog kept = catalog;
     Temporaries keptTemporary = temporary.copy();
+    NewLabels keptLabels = newLabels;
     int restarts = restartUndos.size();
     Runnable restoreChecks = deferred.savepoint();
     return () -> {
       catalog = kept;
       temporary.restore(keptTemporary);
+      newLabels = keptLabels;
       while (restartUndos.size() > restarts) {
         restartUndos.removeLast().run();
       }
@@ -83,6 +86,7 @@ final class TransactionState {
   /// Continues after a commit, as the state of a new transaction with the same time and modes.
   void forgetCommitted() {
     hasDefined = false;
+    newLabels = NewLabels.NONE;
     counters.clear();
     restartUndos.clear();
   }

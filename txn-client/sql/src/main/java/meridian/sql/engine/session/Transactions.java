@@ -46,7 +46,7 @@ final class Transactions {
   /// An implicit block that has only changed settings, while its last statement runs without it.
   private Optional<Block> bypassed = Optional.empty();
 
-  private boolean hasCommitFailed;
+  private final BlockHistory history = new BlockHistory();
 
   /// Whether a statement in pieces has committed the beginning of the block.
   private boolean hasCommittedPart;
@@ -59,6 +59,13 @@ final class Transactions {
 
   Optional<Block> block() {
     return block;
+  }
+
+  Session.Status status() {
+    if (!isExplicit) {
+      return Session.Status.IDLE;
+    }
+    return block.orElseThrow().hasFailed ? Session.Status.FAILED : Session.Status.IN_TRANSACTION;
   }
 
   boolean isExplicit() {
@@ -81,7 +88,7 @@ final class Transactions {
 
   void beginImplicit() {
     if (block.isEmpty()) {
-      block = Optional.of(new Block(environment, disabledKeys, hasCommitFailed));
+      block = Optional.of(new Block(environment, disabledKeys, history));
       isUsed = false;
     }
   }
@@ -159,9 +166,9 @@ final class Transactions {
     try {
       Optional<Block> ending = leave();
       if (ending.isPresent()) {
-        hasCommitFailed = true;
+        history.setFailed(true);
         ending.get().commit(portal);
-        hasCommitFailed = false;
+        history.setFailed(false);
       }
       hasCommittedPart = false;
       hasCommitted = true;
@@ -176,7 +183,7 @@ final class Transactions {
       leave()
           .ifPresent(
               ending -> {
-                hasCommitFailed |= ending.hasFailed;
+                history.setFailed(history.isRetry() || ending.hasFailed);
                 ending.rollback();
               });
     } finally {
@@ -277,6 +284,10 @@ final class Transactions {
     if (block.isEmpty() && plan.isPlainInsert()) {
       portal.setResult(autocommit.withoutLocks(portal, false, whole));
       portal.hasCommitted = true;
+      return;
+    }
+    if (block.isPresent() && plan.showsOnlyExistence()) {
+      portal.setResult(block.get().change(portal, whole));
       return;
     }
     if (plan.hasEffects() || !block.map(Block::canUseSnapshot).orElse(true)) {

@@ -160,7 +160,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
       rows.add("pg_enum")
           .set("oid", type.oid() + i)
           .set("enumtypid", type.oid())
-          .set("enumsortorder", i + 1)
+          .set("enumsortorder", definition.orders().get(i))
           .set("enumlabel", definition.labels().get(i));
     }
   }

@@ -175,6 +175,11 @@ public final class SystemCatalog implements Catalog {
   }
 
   @Override
+  public int relationOid(Type<?> rowType) {
+    return rowType.oid() < 0 ? -rowType.oid() : Oids.ofRelation(rowType.oid());
+  }
+
+  @Override
   public Optional<List<FormerColumn>> formerColumns(List<String> name) {
     return user.formerColumns(name);
   }

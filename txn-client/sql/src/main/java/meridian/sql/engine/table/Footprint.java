@@ -73,7 +73,7 @@ final class Footprint {
           checkedRanges.add(range);
         }
       }
-      case AHEAD -> {}
+      case AHEAD, REHEARSAL -> {}
     }
   }
 

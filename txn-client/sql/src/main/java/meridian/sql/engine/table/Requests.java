@@ -3,6 +3,7 @@ package meridian.sql.engine.table;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,9 @@ final class Requests {
   private final Map<Key, Long> unchecked = new LinkedHashMap<>();
   private final Set<Key> expected = new HashSet<>();
   private final List<Wanted> passengers = new ArrayList<>();
+
+  private final Set<Wanted> missed = new LinkedHashSet<>();
+  private long misses;
 
   /// Whether a batch has exceeded what a transaction on the snapshot can read.
   private boolean hasLargeRows;
@@ -82,6 +86,31 @@ final class Requests {
     if (expected.add(key)) {
       passengers.add(Wanted.key(key));
     }
+  }
+
+  /// Returns the pages that the transaction has read. Any other is empty, and is noted as missed.
+  List<Known> peek(List<Wanted> searches) {
+    return source.with(tx -> searches.stream().map(search -> peek(tx, search)).toList());
+  }
+
+  private Known peek(ReadTransaction tx, Wanted search) {
+    Known page = tx.known(search);
+    if (page.isWhole()) {
+      return page;
+    }
+    missed.add(search);
+    misses++;
+    return new Known(List.of(), true);
+  }
+
+  long misses() {
+    return misses;
+  }
+
+  void readMissed() {
+    List<Wanted> searches = List.copyOf(missed);
+    missed.clear();
+    var _ = read(searches);
   }
 
   /// Returns the first page of each range, in one round of requests at most.

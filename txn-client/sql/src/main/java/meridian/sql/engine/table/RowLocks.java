@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import meridian.client.ReadTransaction;
@@ -13,6 +14,7 @@ import meridian.client.StatementScope;
 import meridian.model.Key;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 import meridian.txn.StatementReads;
 import meridian.txn.Turns;
 
@@ -72,6 +74,11 @@ public final class RowLocks implements AutoCloseable {
 
   private void claimWithReads(Turns.Terms terms) {
     scope.run(reads -> reads.claimWithReads(key -> footprint.mayLock(key), terms));
+  }
+
+  /// Sends the further reads of the statement to the leaders.
+  public void readAtLeaders() {
+    scope.run(StatementReads::readAtLeaders);
   }
 
   void beginRun(Footprint ofRun) {
@@ -165,6 +172,28 @@ public final class RowLocks implements AutoCloseable {
     outdated = changed.stream().filter(footprint.selectedRows::contains).toList();
     mustDiscardReads = !changed.isEmpty();
     return mustDiscardReads;
+  }
+
+  /// Runs a change whose `lock_timeout` an exception handler must be able to catch, and so locks
+  /// its rows at once. The handler's block undoes the change after a timeout.
+  public <T> T lockingAtOnce(Supplier<T> change) {
+    if (isolation.lockTimeout().isZero()) {
+      return change.get();
+    }
+    int before = footprint.changedRows.size();
+    T result = change.get();
+    var keys = new TreeSet<>(footprint.changedRows);
+    keys.addAll(insertsToLock());
+    try {
+      claims.await(keys, footprint.selectedRows, Turns.Terms.FIRM, isolation.lockTimeout());
+    } catch (SqlError timedOut) {
+      footprint.changedRows.stream().skip(before).toList().forEach(footprint.changedRows::remove);
+      throw timedOut;
+    }
+    if (hasLockedChangedRows()) {
+      throw new Rerun(Rerun.Cause.ROW_CHANGED);
+    }
+    return result;
   }
 
   /// Locks the rows that the last run has written, and returns whether its result stands. Otherwise

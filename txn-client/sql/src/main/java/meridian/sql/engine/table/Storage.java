@@ -40,7 +40,9 @@ public final class Storage {
     /// A referential action, or the upkeep of an index.
     CONTENTS,
     /// A read that only fills the transaction's cache, or that a write of the key will follow.
-    AHEAD
+    AHEAD,
+    /// A read that asks nothing of the store, and only notes what the cache lacks.
+    REHEARSAL
   }
 
   /// What all commands of one run of a statement share.
@@ -150,6 +152,26 @@ public final class Storage {
   /// Begins a nested command, which sees all writes so far.
   public Storage nested() {
     return new Storage(run, run.log().position(), Purpose.NESTED);
+  }
+
+  /// Begins the next statement of a batch, which sees all writes so far.
+  public Storage next() {
+    return new Storage(run, run.log().position(), Purpose.QUERY);
+  }
+
+  /// Returns a reader that finds no rows where the store would have to be asked.
+  public Storage forRehearsal() {
+    return latest(Purpose.REHEARSAL);
+  }
+
+  /// Counts the reads of rehearsals that have found nothing for that reason.
+  public long misses() {
+    return run.requests().misses();
+  }
+
+  /// Reads what rehearsals have missed since the last call, in one round of requests.
+  public void readMissed() {
+    run.requests().readMissed();
   }
 
   /// Begins a referential action.
@@ -292,7 +314,10 @@ public final class Storage {
     if (run.locks().isPresent()) {
       searches.forEach(search -> run.footprint().addRead(search.range(), purpose));
     }
-    List<Known> known = run.requests().read(searches);
+    List<Known> known =
+        purpose == Purpose.REHEARSAL
+            ? run.requests().peek(searches)
+            : run.requests().read(searches);
     var pages = new ArrayList<Page>(searches.size());
     for (Wanted search : searches) {
       pages.add(page(search, known.get(pages.size())));

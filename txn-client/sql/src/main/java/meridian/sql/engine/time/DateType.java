@@ -44,6 +44,9 @@ public final class DateType extends Type<Date> {
   /// Stores the days since 1970.
   @Override
   public void store(TupleWriter out, Date value, int modifier) {
+    if (!value.isFinite()) {
+      requireNewForms(out, "an infinite date");
+    }
     out.integer((long) value.days() + Date.UNIX_DAYS);
   }
 

@@ -42,6 +42,9 @@ public final class TimeType extends FractionalType<Time> {
   /// Stores the nanoseconds since midnight.
   @Override
   public void store(TupleWriter out, Time value, int modifier) {
+    if (value.micros() == Micros.DAY) {
+      requireNewForms(out, "the time 24:00:00");
+    }
     out.integer(value.micros() * 1000 + value.nanos());
   }
 

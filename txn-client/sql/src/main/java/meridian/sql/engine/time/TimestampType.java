@@ -62,6 +62,9 @@ public final class TimestampType extends FractionalType<Timestamp> {
   /// In a row, an instant is followed by an offset, which does not affect its value.
   @Override
   public void store(TupleWriter out, Timestamp value, int modifier) {
+    if (!value.isFinite()) {
+      requireNewForms(out, "an infinite timestamp");
+    }
     if (isZoned) {
       out.bytes(new TupleWriter().integer(value.toUnixNanos()).integer(0).toBytes());
     } else {
@@ -77,5 +80,10 @@ public final class TimestampType extends FractionalType<Timestamp> {
   @Override
   public void storeKey(TupleWriter out, Timestamp value, int modifier) {
     out.integer(value.toUnixNanos());
+  }
+
+  @Override
+  public Timestamp loadKey(TupleReader in, int modifier) {
+    return Timestamp.ofUnixNanos(in.big());
   }
 }

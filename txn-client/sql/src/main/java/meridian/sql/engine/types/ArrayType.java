@@ -9,7 +9,6 @@ import java.util.function.BiConsumer;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.types.ArrayValue.Dimension;
-import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// The type of the arrays of one element type, in any number of dimensions. Its modifier applies to
@@ -167,11 +166,7 @@ public sealed class ArrayType extends Type<ArrayValue> permits VectorType {
       TupleWriter out, ArrayValue value, BiConsumer<TupleWriter, Object> store) {
     var tuple = new TupleWriter(out::allowsNewForms);
     if (!value.isEmpty() && !value.dimensions().equals(List.of(new Dimension(1, value.size())))) {
-      if (!out.allowsNewForms()) {
-        throw SqlError.unsupported(
-            "storing an array with several dimensions or a lower bound other than 1 during an upgrade",
-            "run `meridian admin upgrade finish` first");
-      }
+      requireNewForms(out, "an array with several dimensions or a lower bound other than 1");
       tuple.beyond().integer(value.dimensions().size());
       value.dimensions().forEach(one -> tuple.integer(one.lower()).integer(one.length()));
     }

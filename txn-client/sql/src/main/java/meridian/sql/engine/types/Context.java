@@ -37,6 +37,11 @@ public interface Context {
     return 1;
   }
 
+  /// Whether the running transaction has added a label to an enum.
+  default boolean isNewLabel(EnumType type, String label) {
+    return false;
+  }
+
   /// Throws if the statement has been canceled. Every long loop calls it now and then.
   void checkCanceled();
 }

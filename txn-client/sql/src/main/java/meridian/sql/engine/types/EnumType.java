@@ -7,6 +7,7 @@ import java.util.Map;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.SqlError;
 
 /// A user's enumerated type. A value is its label, and sorts by its place in the definition.
 public final class EnumType extends Type<String> {
@@ -25,7 +26,17 @@ public final class EnumType extends Type<String> {
 
   @Override
   public String parse(String text, Context context) {
-    return labels.get(place(text));
+    return usable(labels.get(place(text)), context);
+  }
+
+  /// Returns a label, unless the transaction that has added it is still running.
+  public String usable(String label, Context context) {
+    if (context.isNewLabel(this, label)) {
+      throw new SqlError(
+          "55P04",
+          "unsafe use of new value \"%s\" of enum type %s: commit it first".formatted(label, this));
+    }
+    return label;
   }
 
   private int place(String label) {

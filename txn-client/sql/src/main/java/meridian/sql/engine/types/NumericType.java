@@ -273,4 +273,24 @@ public final class NumericType extends Type<Number> {
     }
     out.bytes(key.toBytes());
   }
+
+  @Override
+  public Number loadKey(TupleReader in, int modifier) {
+    if (modifier != NO_MODIFIER) {
+      return load(in, modifier);
+    }
+    var key = new TupleReader(in.bytes());
+    long rank = key.integer();
+    if (Math.abs(rank) > 1) {
+      return rank == 3 ? Double.NaN : rank * Double.POSITIVE_INFINITY;
+    }
+    long exponent = rank * key.integer();
+    byte[] rest = key.rest();
+    var digits = new StringBuilder("0.");
+    for (int i = 0; i < rest.length - (rank < 0 ? 1 : 0); i++) {
+      digits.append((char) (rank < 0 ? '0' + '9' - rest[i] : rest[i]));
+    }
+    var magnitude = new BigDecimal(digits + "e" + exponent);
+    return rank == 0 ? BigDecimal.ZERO : of(rank < 0 ? magnitude.negate() : magnitude);
+  }
 }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.types;
 
+import java.time.Duration;
 import java.util.Map;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public interface SessionFacts {
 
   default SessionServices services() {
     throw SqlError.unsupported("this function without a store", "call it in a session");
+  }
+
+  /// Implements `pg_sleep`.
+  default void sleep(Duration time) {
+    throw SqlError.unsupported("pg_sleep without a session", "call it in a session");
   }
 
   int processId();

@@ -117,6 +117,12 @@ public abstract class Type<T> implements Comparator<T> {
     store(out, value, modifier);
   }
 
+  /// Reads what [#storeKey] wrote, to show it to people. Where a key has lost a part of the value,
+  /// as for `interval`, it can fail or return another one.
+  public T loadKey(TupleReader in, int modifier) {
+    return load(in, modifier);
+  }
+
   /// Whether keys sort like their values, so that an index serves more than equality.
   public boolean hasOrderedKeys() {
     return true;
@@ -181,6 +187,14 @@ public abstract class Type<T> implements Comparator<T> {
   protected final SqlError invalidBinary() {
     return SqlState.INVALID_BINARY_REPRESENTATION.error(
         "incorrect binary data format for type %s", this);
+  }
+
+  /// Refuses a value that release 0.5.0 would misread, while the cluster can be rolled back to it.
+  protected static void requireNewForms(TupleWriter out, String value) {
+    if (!out.allowsNewForms()) {
+      throw SqlError.unsupported(
+          "storing " + value + " during an upgrade", "run `meridian admin upgrade finish` first");
+    }
   }
 
   private SqlError notStorable() {

@@ -18,7 +18,12 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
+import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.StoredQuery;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
 
 /// Gives a changed catalog the form that release 0.5.0 reads, if it has one.
@@ -220,11 +225,29 @@ final class Downgrade {
   /// Release 0.5.0 expects a copy of a domain's default in each of its columns.
   private boolean isUnderstood(ColumnDefinition column) {
     return TYPE.matcher(column.type()).matches()
+        && hasFormerValue(column)
         && column
             .declared()
             .userType()
             .map(name -> changed.enumType(name).isPresent())
             .orElse(true);
+  }
+
+  /// Whether release 0.5.0 could have stored the value that the column has in the earlier rows.
+  private static boolean hasFormerValue(ColumnDefinition column) {
+    Field field = ColumnTypes.of(column.type(), column.declared().type());
+    Type<Object> type = field.type().erased();
+    boolean[] hasNewForm = {false};
+    var out = new TupleWriter(() -> hasNewForm[0] = true);
+    column
+        .added()
+        .ifPresent(
+            value ->
+                type.store(
+                    out,
+                    type.load(new TupleReader(value.unsafeBytes()), field.modifier()),
+                    field.modifier()));
+    return !hasNewForm[0];
   }
 
   /// Release 0.5.0 ignores the case of names.

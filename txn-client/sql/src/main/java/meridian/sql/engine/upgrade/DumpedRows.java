@@ -1,12 +1,19 @@
 package meridian.sql.engine.upgrade;
 
+import static meridian.sql.engine.time.TimeType.TIME;
+import static meridian.sql.engine.time.TimestampType.TIMESTAMP;
+import static meridian.sql.engine.time.TimestampType.TIMESTAMPTZ;
+
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import meridian.sql.engine.schema.FormerStrings;
 import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.kept.FormerStrings;
+import meridian.sql.engine.upgrade.kept.FormerTimes;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +46,35 @@ record DumpedRows(DumpedText text) {
 
   private String value() {
     boolean isArray = text.in().is("ARRAY");
+    int start = text.in().index();
     String value = constant();
     if (value == null) {
       return "NULL";
     }
+    Optional<String> time =
+        timeTypeSince(start)
+            .flatMap(type -> FormerTimes.call(value, isArray ? type.array() : type));
+    if (time.isPresent()) {
+      return time.get();
+    }
     return FormerStrings.needsCall(value)
         ? FormerStrings.call(value) + (isArray ? "::text[]" : "")
         : Token.literal(value);
+  }
+
+  /// Returns the type of the times in the literal that has just been read, if it has any.
+  private Optional<Type<?>> timeTypeSince(int start) {
+    Tokens in = text.in();
+    for (int back = start - in.index(); back < 0; back++) {
+      boolean isZoned = in.peek(back + 1).is("WITH");
+      if (in.peek(back).is("TIMESTAMP")) {
+        return Optional.of(isZoned ? TIMESTAMPTZ : TIMESTAMP);
+      }
+      if (in.peek(back).is("TIME")) {
+        return isZoned ? Optional.empty() : Optional.of(TIME);
+      }
+    }
+    return Optional.empty();
   }
 
   /// Returns the text form of the next literal, or null for NULL.

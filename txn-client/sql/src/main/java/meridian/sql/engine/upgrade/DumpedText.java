@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.upgrade.former.FormerLexer;
 import meridian.sql.engine.upgrade.former.FormerTokens;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Token;
@@ -115,6 +116,6 @@ record DumpedText(String sql, Tokens in) {
 
   /// Returns the value of a quoted token that is kept as written.
   static String unquoted(Token written) {
-    return Lexer.ofFormer(written.value()).next().value();
+    return FormerLexer.tokens(written.value()).getFirst().value();
   }
 }

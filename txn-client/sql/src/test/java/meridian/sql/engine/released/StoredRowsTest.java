@@ -233,7 +233,21 @@ class StoredRowsTest {
       store.client.each("INSERT INTO shapes VALUES ('{1}', '-0')");
       assertEquals("0", store.client.rows("SELECT z FROM shapes"));
 
+      store.client.each(
+          "CREATE TABLE times (d date, t time(0), s timestamp, z timestamptz, l date[])");
+      List<String> changes =
+          List.of(
+              "INSERT INTO times (d) VALUES ('infinity')",
+              "INSERT INTO times (t) VALUES ('23:59:59.9')",
+              "INSERT INTO times (s) VALUES ('-infinity')",
+              "INSERT INTO times (z) VALUES ('infinity')",
+              "INSERT INTO times (l) VALUES ('{infinity}')",
+              "ALTER TABLE shapes ADD COLUMN d timestamp DEFAULT 'infinity', ALTER COLUMN d SET DEFAULT now()");
+      changes.forEach(sql -> assertEquals("0A000", store.client.state(sql), sql));
+      assertEquals("0", store.client.rows("SELECT count(*) FROM times WHERE d < 'infinity'"));
+
       store.finishUpgrade();
+      changes.forEach(store.client::each);
       store.client.each("UPDATE shapes SET a[0] = 5, z = '-0'");
       assertEquals("[0:1]={5,1} -0", store.client.rows("SELECT a::text || ' ' || z FROM shapes"));
       assertEquals(List.of(), store.problems("shapes"));

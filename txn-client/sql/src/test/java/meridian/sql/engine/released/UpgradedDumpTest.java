@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.regex.Pattern;
 import meridian.sql.Local;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.engine.dump.Dump;
@@ -21,7 +20,6 @@ class UpgradedDumpTest {
       "select oid::regclass from pg_class where relkind = 'r' and oid >= 16384 order by oid";
 
   /// A time that a restore rounds.
-  private static final Pattern NANOSECONDS = Pattern.compile(":\\d\\d\\.\\d{7}");
 
   @ParameterizedTest
   @ValueSource(strings = {"definitions", "rows"})
@@ -30,18 +28,13 @@ class UpgradedDumpTest {
         var empty = new Local(100);
         Connection original = store.local.connect();
         Connection copy = empty.connect()) {
-      if (script.equals("definitions")) {
-        // Rounded to microseconds, two of these keys would be equal.
-        Local.each(original, "drop table j_fine, p_fine, c_fine");
-      }
+
       String dump = Dump.text(store.kv(), DatabaseId.DEFAULT);
       Local.each(copy, dump.strip().split(";\n", -1));
       var differences = new ArrayList<String>();
       for (String table : Local.rows(original, TABLES).split(";", -1)) {
         String query = "select r.*::text from " + table + " r order by 1";
-        if (NANOSECONDS.matcher(Local.rows(original, query)).find()) {
-          query = "select count(*) from " + table;
-        }
+
         if (!Local.rows(original, query).equals(Local.rows(copy, query))) {
           differences.add(
               table + ": " + Local.rows(original, query) + " became " + Local.rows(copy, query));

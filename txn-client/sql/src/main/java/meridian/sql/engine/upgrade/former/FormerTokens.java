@@ -2,7 +2,6 @@ package meridian.sql.engine.upgrade.former;
 
 import java.util.Optional;
 import java.util.Set;
-import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 
@@ -20,7 +19,7 @@ public final class FormerTokens extends Tokens {
   private static final Set<String> CLAUSES = Token.words("SET VALUES INTO QUALIFY");
 
   public FormerTokens(String text) {
-    super(Lexer.ofFormer(text).remaining());
+    super(FormerLexer.tokens(text));
   }
 
   @Override

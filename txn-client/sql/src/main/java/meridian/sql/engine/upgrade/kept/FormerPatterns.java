@@ -1,4 +1,4 @@
-package meridian.sql.engine.former;
+package meridian.sql.engine.upgrade.kept;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.TextType.TEXT;

@@ -1,4 +1,4 @@
-package meridian.sql.engine.schema;
+package meridian.sql.engine.upgrade.kept;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,22 +1,21 @@
-package meridian.sql.catalog;
+package meridian.sql.engine.recorded;
 
-import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalTime;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import meridian.model.Key;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Tablespaces;
 import meridian.sql.codec.TupleReader;
-import meridian.sql.syntax.Token;
+import meridian.sql.syntax.SqlError;
 
 /// Shows the keys of SQL to people: `orders(id=1)` for a row, and `orders@by_city(city='Oslo')` for
 /// an index entry. A value that the key has only in part, as a shard boundary may, ends with `...`.
@@ -24,8 +23,6 @@ public record SqlKeyNames(Catalog catalog) {
   /// How [Key#toString] shows an SQL key.
   public static final Pattern IN_TEXT =
       Pattern.compile("0x(73716c(?:\\p{XDigit}{2})++)(?:\\.{3}\\(\\d+ bytes\\))?");
-
-  private static final Pattern SCALE = Pattern.compile(",\\s*(\\d+)\\)");
 
   /// Replaces the keys in a text, except those of unknown tables.
   public String rewrite(String text) {
@@ -74,7 +71,7 @@ public record SqlKeyNames(Catalog catalog) {
         name = catalog.table(number).flatMap(table -> within(table, in));
       }
       return name.map(text -> text.replaceAll("\\p{C}", "?"));
-    } catch (IllegalArgumentException notOfSql) {
+    } catch (IllegalArgumentException | SqlError notOfSql) {
       return Optional.empty();
     }
   }
@@ -104,21 +101,16 @@ public record SqlKeyNames(Catalog catalog) {
     if (index.flatMap(IndexDefinition::computed).isPresent()) {
       return Optional.of(head + "(...)"); // the catalog lacks the types of its keys
     }
-    List<ColumnDefinition> columns =
-        Stream.concat(index.stream(), table.index(IndexDefinition.ROWS).stream())
-            .flatMap(one -> one.places().stream())
-            .map(table::columnAt)
-            .toList();
     var parts = new StringJoiner(", ", head + "(", ")");
-    for (int i = 0; !in.isAtEnd() && i <= columns.size(); i++) {
-      boolean isColumn = i < columns.size();
-      String name = isColumn ? columns.get(i).name() : "row";
-      String type = isColumn ? columns.get(i).type() : "BIGINT";
+    for (KeyPart part : KeyPart.all(table, index)) {
+      if (in.isAtEnd()) {
+        break;
+      }
       byte[] rest = in.rest();
       try {
-        parts.add(name + "=" + value(in, type));
-      } catch (IllegalArgumentException | ArithmeticException | DateTimeException partial) {
-        parts.add(name + "=" + lowest(rest, type) + "...");
+        parts.add(part.name() + "=" + part.read(in));
+      } catch (IllegalArgumentException partial) {
+        parts.add(part.name() + "=" + lowest(rest, part) + "...");
         break;
       }
     }
@@ -126,38 +118,11 @@ public record SqlKeyNames(Catalog catalog) {
   }
 
   /// The lowest value whose encoding begins with some bytes, if there is one.
-  private static String lowest(byte[] start, String type) {
+  private static String lowest(byte[] start, KeyPart part) {
     try {
-      return value(new TupleReader(Arrays.copyOf(start, start.length + 32)), type);
-    } catch (IllegalArgumentException | ArithmeticException | DateTimeException none) {
+      return part.read(new TupleReader(Arrays.copyOf(start, start.length + 32)));
+    } catch (IllegalArgumentException none) {
       return "";
     }
-  }
-
-  private static String value(TupleReader in, String type) {
-    if (in.skipIfNull()) {
-      return "NULL";
-    }
-    return switch (type.replaceFirst("\\W.*", "")) {
-      case "CHARACTER" -> Token.literal(in.text());
-      case "BINARY" -> "'\\x" + HexFormat.of().formatHex(in.bytes()) + "'";
-      case "BOOLEAN" -> String.valueOf(in.bool());
-      case "UUID" -> in.uuid().toString();
-      case "REAL" -> String.valueOf(in.real32());
-      case "DOUBLE", "FLOAT" -> String.valueOf(in.real64());
-      case "DATE" -> LocalDate.ofEpochDay(in.integer()).toString();
-      case "TIME" -> LocalTime.ofNanoOfDay(in.integer()).toString();
-      case "TIMESTAMP" -> {
-        BigInteger[] time = in.big().divideAndRemainder(BigInteger.TEN.pow(9));
-        String instant =
-            Instant.ofEpochSecond(time[0].longValueExact(), time[1].longValue()).toString();
-        yield type.endsWith("WITH TIME ZONE") ? instant : instant.replace("Z", "");
-      }
-      default -> {
-        Matcher scale = SCALE.matcher(type);
-        yield new BigDecimal(in.big(), scale.find() ? Integer.parseInt(scale.group(1)) : 0)
-            .toPlainString();
-      }
-    };
   }
 }

@@ -1,4 +1,4 @@
-package meridian.sql.engine.former;
+package meridian.sql.engine.upgrade.kept;
 
 import static java.util.Objects.requireNonNull;
 import static meridian.sql.engine.types.TextType.TEXT;

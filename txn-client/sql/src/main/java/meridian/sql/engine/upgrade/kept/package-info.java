@@ -3,4 +3,5 @@
 /// Stored rows depend on these results, so they must never change.
 ///
 /// **Internal**: not part of the public API.
-package meridian.sql.engine.former;
+package meridian.sql.engine.upgrade.kept;
+

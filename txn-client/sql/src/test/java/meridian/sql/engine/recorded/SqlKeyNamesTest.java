@@ -1,17 +1,28 @@
-package meridian.sql.catalog;
+package meridian.sql.engine.recorded;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.sql.Local;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.engine.time.IntervalType;
+import meridian.sql.engine.time.TimeType;
+import meridian.sql.engine.time.TimestampType;
+import meridian.sql.engine.types.IntegerType;
+import meridian.sql.engine.types.NumericType;
+import meridian.sql.engine.types.Type;
 import org.junit.jupiter.api.Test;
 
 class SqlKeyNamesTest {
@@ -33,7 +44,7 @@ class SqlKeyNamesTest {
               "definition of orders",
               "schema version of orders",
               "orders(id=300)",
-              "orders@wide(city='O''s $1', total=-1.50, due=2026-01-02, seen=1969-01-02T03:04:05.500Z, paid=NULL, id=300)"),
+              "orders@wide(city='O''s $1', total=-1.50, due=2026-01-02, seen=1969-01-02 03:04:05.5+00, paid=NULL, id=300)"),
           keys.stream().map(key -> names.rewrite(key.toString())).toList());
       assertEquals(
           "orders(id=256...) <= key < 0x73716c1563",
@@ -50,5 +61,28 @@ class SqlKeyNamesTest {
                 .startsWith("orders@wide("));
       }
     }
+  }
+
+  @Test
+  void everyShownValueLeadsBackToItsBytes() {
+    Map<Type<?>, List<String>> shown =
+        Map.of(
+            NumericType.NUMERIC,
+            List.of("0", "-12.5", "0.003", "1200", "NaN", "-Infinity"),
+            TimestampType.TIMESTAMPTZ,
+            List.of("infinity", "0044-03-15 12:00:00+00 BC"),
+            TimeType.TIME,
+            List.of("24:00:00"),
+            IntegerType.INT4.array(),
+            List.of("'{1,NULL}'"));
+    shown.forEach(
+        (type, texts) -> {
+          var part = new KeyPart("c", type.erased(), Type.NO_MODIFIER);
+          texts.forEach(text -> assertEquals(text, part.read(new TupleReader(part.encode(text)))));
+        });
+    // The key of an interval does not tell a month from 30 days.
+    var span = new KeyPart("c", IntervalType.INTERVAL.erased(), Type.NO_MODIFIER);
+    byte[] month = span.encode("'1 mon'");
+    assertArrayEquals(month, span.encode(span.read(new TupleReader(month))));
   }
 }

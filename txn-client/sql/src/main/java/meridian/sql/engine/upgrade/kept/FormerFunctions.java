@@ -1,4 +1,4 @@
-package meridian.sql.engine.schema;
+package meridian.sql.engine.upgrade.kept;
 
 import static meridian.sql.engine.json.JsonType.JSON;
 import static meridian.sql.engine.json.JsonbType.JSONB;
@@ -12,9 +12,7 @@ import static meridian.sql.engine.types.TextType.TEXT;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
-import meridian.sql.engine.former.FormerJson;
-import meridian.sql.engine.former.FormerNumbers;
-import meridian.sql.engine.former.FormerPatterns;
+import java.util.stream.Stream;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.Overload;
@@ -25,7 +23,7 @@ import meridian.sql.syntax.SqlError;
 
 /// Declares the functions with which upgraded definitions keep their results. Stored texts and
 /// dumps call them by these names.
-final class FormerFunctions {
+public final class FormerFunctions {
   private static final List<Overload> ALL =
       List.of(
           function("lower", TEXT, call -> call.get(0, TEXT).toLowerCase(Locale.ROOT), TEXT),
@@ -57,15 +55,38 @@ final class FormerFunctions {
               FLOAT8,
               FLOAT8));
 
+  private static final List<Overload> TIMES =
+      FormerTimes.TYPES.stream()
+          .flatMap(
+              type ->
+                  Stream.of(
+                      function(
+                          type.name(),
+                          type,
+                          call -> FormerTimes.parse(call.get(0, TEXT), type, call.context()),
+                          TEXT),
+                      function(
+                          type.name(),
+                          type.array(),
+                          call ->
+                              call.get(0, TEXT.array())
+                                  .map(
+                                      text ->
+                                          FormerTimes.parse((String) text, type, call.context())),
+                          TEXT.array())))
+          .toList();
+
   private FormerFunctions() {}
 
-  static List<Overload> named(List<String> name) {
+  public static List<Overload> named(List<String> name) {
     if (name.getLast().equals("meridian_convention")) {
       throw SqlError.unsupported(
           "meridian_convention, with which a dump of release 0.5.0 asks for H2's result,",
           "delete that name from the dump, to accept PostgreSQL's result");
     }
-    return ALL.stream().filter(one -> name.equals(List.of(one.name()))).toList();
+    return Stream.concat(ALL.stream(), TIMES.stream())
+        .filter(one -> name.equals(List.of(one.name())))
+        .toList();
   }
 
   private static <R> Overload function(

@@ -1,4 +1,4 @@
-package meridian.sql.engine.former;
+package meridian.sql.engine.upgrade.kept;
 
 import java.math.BigDecimal;
 import java.util.stream.Collectors;

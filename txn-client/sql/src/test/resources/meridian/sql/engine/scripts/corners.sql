@@ -1,0 +1,75 @@
+-- One statement a line. Rows are compared in sorted order.
+CREATE TABLE a (id int PRIMARY KEY, v int, s varchar(4))
+CREATE TABLE b (id int PRIMARY KEY, parent int CONSTRAINT up REFERENCES a ON DELETE CASCADE)
+CREATE TABLE log (n serial, what text)
+INSERT INTO a VALUES (1, 10, 'x'), (2, 20, 'y')
+UPDATE a SET v = w FROM LATERAL (SELECT v AS w) l
+UPDATE a SET v = w FROM LATERAL (SELECT a.v AS w) l
+UPDATE a SET v = w FROM (SELECT v AS w) l
+DELETE FROM a USING generate_series(1, a.id) g
+DELETE FROM a USING b JOIN LATERAL (SELECT a) l ON true
+UPDATE a SET v = w FROM b, LATERAL (SELECT b.id AS w) l
+SELECT * FROM (a JOIN b USING (id)) j FOR UPDATE OF j
+SELECT * FROM a JOIN b USING (id) AS j FOR UPDATE OF j
+SELECT * FROM (a JOIN b USING (id)) j FOR UPDATE
+SELECT string_agg(DISTINCT s, ',' ORDER BY s) FROM a
+SELECT string_agg(DISTINCT s::text, ',' ORDER BY s::text) FROM a
+SELECT string_agg(DISTINCT s::text, ',' ORDER BY s) FROM a
+SELECT string_agg(DISTINCT s, ',' ORDER BY s::text) FROM a
+SELECT id, (WITH w AS (SELECT 1) SELECT count((SELECT a.id FROM w))) FROM a
+WITH w AS (SELECT 1) SELECT (SELECT count((SELECT a.id FROM w))) FROM a
+SELECT * FROM rank() OVER (ORDER BY random())
+SELECT * FROM ROWS FROM (count(*) FILTER (WHERE true))
+SELECT * FROM generate_series(1, 2) over (n)
+SELECT * FROM pg_catalog.generate_series(1, 2) filter
+ALTER TABLE b ALTER CONSTRAINT up NOT VALID
+ALTER TABLE b ALTER CONSTRAINT up DEFERRABLE NO INHERIT
+SET standard_conforming_strings = off
+SELECT U&'\0061'
+SELECT 1 AS U&"\0061"
+RESET standard_conforming_strings
+WITH u AS (UPDATE a SET v = 11 WHERE id = 1 RETURNING v) INSERT INTO a VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET v = (SELECT v + 1 FROM u) RETURNING *
+SELECT * FROM a
+CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO log (what) VALUES (concat_ws(' ', TG_WHEN, TG_LEVEL, TG_OP, TG_TABLE_NAME, NEW, OLD)); RETURN coalesce(NEW, OLD); END $$
+CREATE TRIGGER t1 AFTER INSERT OR UPDATE OR DELETE ON a FOR EACH ROW EXECUTE FUNCTION note()
+CREATE TRIGGER t2 AFTER INSERT OR UPDATE OR DELETE ON a EXECUTE FUNCTION note()
+CREATE TRIGGER t3 BEFORE INSERT ON a FOR EACH ROW EXECUTE FUNCTION note()
+CREATE TRIGGER t1 AFTER INSERT OR UPDATE OR DELETE ON b FOR EACH ROW EXECUTE FUNCTION note()
+CREATE TRIGGER t2 AFTER INSERT ON b EXECUTE FUNCTION note()
+CREATE TRIGGER t3 BEFORE INSERT ON b EXECUTE FUNCTION note()
+WITH x AS (INSERT INTO a VALUES (3), (4) RETURNING id) INSERT INTO b SELECT id, id FROM x
+WITH x AS (INSERT INTO a VALUES (5), (6), (7) RETURNING id) INSERT INTO b SELECT id, 1 FROM x LIMIT 2
+WITH x AS (INSERT INTO a VALUES (8), (9) RETURNING id), y AS (INSERT INTO b SELECT id, id FROM x RETURNING id) SELECT * FROM y
+WITH x AS (INSERT INTO a VALUES (10), (11)), y AS (INSERT INTO b VALUES (10, 1), (11, 1)) SELECT 1
+WITH x AS (DELETE FROM a WHERE id IN (3, 4) RETURNING id) INSERT INTO b SELECT id + 20, 1 FROM x
+SELECT * FROM log
+CREATE TABLE drawn (id serial, seen bigint)
+INSERT INTO drawn (seen) VALUES (0), (0) RETURNING id, currval('drawn_id_seq')
+CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.seen := lastval(); RETURN NEW; END $$
+CREATE TRIGGER t BEFORE INSERT ON drawn FOR EACH ROW EXECUTE FUNCTION see()
+INSERT INTO drawn (seen) VALUES (0), (0), (0) RETURNING *
+CREATE TYPE planet AS ENUM ('venus', 'earth', 'uranus')
+ALTER TYPE planet ADD VALUE 'mercury' BEFORE 'venus'
+ALTER TYPE planet ADD VALUE 'saturn' BEFORE 'uranus'
+ALTER TYPE planet ADD VALUE 'mars' AFTER 'earth'
+ALTER TYPE planet ADD VALUE 'neptune'
+CREATE FUNCTION home(p planet DEFAULT 'earth', ps planet[] DEFAULT '{earth,mars}') RETURNS text LANGUAGE sql AS 'SELECT p::text || ps::text'
+ALTER TYPE planet RENAME VALUE 'earth' TO 'terra'
+SELECT home()
+SELECT enumlabel, enumsortorder FROM pg_enum
+DO $$ BEGIN FOR i IN 1..30 LOOP EXECUTE format('ALTER TYPE planet ADD VALUE %L BEFORE %L', 'rock' || i, 'saturn'); END LOOP; END $$
+SELECT enumlabel, enumsortorder FROM pg_enum
+BEGIN
+ALTER TYPE planet ADD VALUE 'pluto'
+ALTER TYPE planet RENAME VALUE 'pluto' TO 'eris'
+ALTER TYPE planet RENAME VALUE 'terra' TO 'earth'
+SELECT 'earth'::planet::text, enum_first(NULL::planet)::text, enum_range(NULL, 'venus'::planet)::text
+SAVEPOINT s
+SELECT 'eris'::planet::text
+ROLLBACK TO s
+SELECT enum_last(NULL::planet)::text
+ROLLBACK TO s
+SELECT enum_range(NULL::planet)::text
+ROLLBACK TO s
+COMMIT
+SELECT 'eris'::planet::text
