@@ -61,7 +61,7 @@ class ClientEncodingTest {
       assertEquals(
           "1, 2, D " + new String(array, ISO_8859_1) + " \0\0\0\2, C SELECT 1, Z I",
           client.ask("> E - 0 | S"));
-      assertEquals("E 22023, Z I", client.ask("set client_encoding = SJIS"));
+      assertEquals("E 0A000, Z I", client.ask("set client_encoding = SJIS"));
     }
   }
 

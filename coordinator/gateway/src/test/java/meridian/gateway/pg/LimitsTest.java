@@ -144,7 +144,7 @@ class LimitsTest {
                   WireClient.open(gateway), WireClient.frame((3 << 16) + 2, "user", "postgres", ""))
               .getFirst());
       for (var bad :
-          Map.of("-c nonsense=1", "E 42704", "--client-encoding=sjis", "E 22023", "-x", "E 42601")
+          Map.of("-c nonsense=1", "E 42704", "--client-encoding=sjis", "E 0A000", "-x", "E 42601")
               .entrySet()) {
         assertEquals(
             List.of(bad.getValue(), "closed"),

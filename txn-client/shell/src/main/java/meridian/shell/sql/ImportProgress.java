@@ -107,12 +107,11 @@ final class ImportProgress {
 
   /// Runs the work that imports all remaining rows, and deletes the progress in its transaction.
   void finish(Runnable work) {
-    commit(
-        () -> {
-          work.run();
-          return Optional.empty();
-        });
-  }
+ Supplier<Optional<String>> rest = () -> { work.run(); return Optional.empty(); };
+ if (storedProgress.isPresent()) { commit(rest); } else {
+ // One transaction imports the whole file, as if before any other import began.
+ var _ = transaction.run(rest);
+ } }
 
   private void commit(Supplier<Optional<String>> work) {
     storedProgress = transaction.run(() -> attempt(work));
@@ -120,9 +119,7 @@ final class ImportProgress {
 
   private Optional<String> attempt(Supplier<Optional<String>> work) {
     Optional<String> next = work.get();
- if (storedProgress.isEmpty() && next.isEmpty()) {
- return next; // One transaction has imported the whole file, as if before any other import began.
- }
+ 
     if (!stored().equals(storedProgress)) {
       transaction.sql().run("ROLLBACK");
       if (committed().equals(storedProgress)) {

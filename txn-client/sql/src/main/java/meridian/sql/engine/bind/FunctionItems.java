@@ -7,6 +7,7 @@ import static meridian.sql.engine.types.Type.NO_MODIFIER;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Definition;
@@ -97,7 +98,10 @@ record FunctionItems(ScalarBinder scalars) {
     if (!needsList || !(value instanceof Scalar.Call call)) {
       return value;
     }
-    var fields = new ArrayList<Field>();
+    if (Set.copyOf(alias.columns()).size() < alias.columns().size()) {
+ throw SqlState.DUPLICATE_COLUMN.error("a column name is specified more than once");
+ }
+ var fields = new ArrayList<Field>();
     for (TypeName written : alias.types()) {
       Field type = scalars.binder().type(written);
       fields.add(new Field(alias.columns().get(fields.size()), type.type(), type.modifier()));

@@ -1,6 +1,7 @@
 package meridian.sql.engine.eval;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
+import static meridian.sql.engine.types.TextType.NAME;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,9 @@ public final class Folder {
     if (!isImmutable(call) || !call.arguments().stream().allMatch(Folder::isConstant)) {
       return call;
     }
-    return call.is(Forms.COLLATE_C) ? call : keepingCollation(call, evaluated(call));
+    // A constant of type `name` would have the collation C, which the call may lack.
+ boolean losesCollation = call.type().equals(NAME) && !ScalarCompiler.hasCollationC(call);
+ return call.is(Forms.COLLATE_C) || losesCollation ? call : keepingCollation(call, evaluated(call));
   }
 
   /// A constant has no operands from which to inherit a collation, so it needs a mark.

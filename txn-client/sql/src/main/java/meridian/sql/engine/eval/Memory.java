@@ -1,9 +1,8 @@
 package meridian.sql.engine.eval;
 
 import java.math.BigDecimal;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -156,8 +155,9 @@ public final class Memory implements AutoCloseable {
   /// The memory and the files of one operator, or of one of its parts.
   public final class Account {
     private final @Nullable Account parent;
-    private final Set<Account> parts = new LinkedHashSet<>();
-    private final Deque<TemporaryFiles.File> files = new ArrayDeque<>(0);
+    // Most accounts have neither parts nor files.
+ private Set<Account> parts = Set.of();
+ private List<TemporaryFiles.File> files = List.of();
     private long held;
     private long borrowed;
 
@@ -168,7 +168,8 @@ public final class Memory implements AutoCloseable {
     /// Returns the account of a part, which ends when this one is released.
     public Account open() {
       var part = new Account(this);
-      parts.add(part);
+      parts = parts.isEmpty() ? new LinkedHashSet<>(2) : parts;
+ parts.add(part);
       return part;
     }
 
@@ -204,7 +205,8 @@ public final class Memory implements AutoCloseable {
 
     TemporaryFiles.File newFile() {
       budget.hasSpilled = true;
-      files.add(budget.files.create());
+      files = files.isEmpty() ? new ArrayList<>() : files;
+ files.add(budget.files.create());
       return files.getLast();
     }
 
@@ -218,7 +220,7 @@ public final class Memory implements AutoCloseable {
         parts.iterator().next().close();
       }
       while (!files.isEmpty()) {
-        files.remove().close();
+        files.removeLast().close();
       }
     }
 

@@ -101,8 +101,8 @@ public final class ScalarCompiler {
     if (type.category() != Category.STRING) {
       return false;
     }
-    return type.equals(NAME)
-        || (scalar instanceof Scalar.Call call && call.is(Forms.COLLATE_C))
+    boolean inherits = scalar instanceof Scalar.Call && scalar.operands().stream().anyMatch(one -> one.type().category() == Category.STRING);
+ return (type.equals(NAME) && !inherits) || (scalar instanceof Scalar.Call call && call.is(Forms.COLLATE_C))
         || scalar.operands().stream().anyMatch(ScalarCompiler::hasCollationC);
   }
 

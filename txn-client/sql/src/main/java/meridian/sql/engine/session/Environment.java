@@ -299,7 +299,7 @@ final class Environment {
   Runnable rerunPoint() {
     int count = notices.size();
     Runnable rewindLocks = locks.mark();
-    var keptDrawn = new LinkedHashMap<>(drawn);
+    Map<Long, Long> keptDrawn = drawn.isEmpty() ? Map.of() : new LinkedHashMap<>(drawn);
     return () -> {
       notices.subList(count, notices.size()).clear();
       rewindLocks.run();

@@ -125,7 +125,7 @@ public final class Zones {
 
   private static Optional<ZoneId> posix(String name) {
     Matcher parts = POSIX.matcher(name);
-    if (!parts.matches()) {
+    if (name.startsWith(":") || !parts.matches()) {
       return Optional.empty();
     }
     long hours = Long.parseLong(parts.group(2));

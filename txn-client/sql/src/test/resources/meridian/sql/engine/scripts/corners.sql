@@ -73,3 +73,9 @@ SELECT enum_range(NULL::planet)::text
 ROLLBACK TO s
 COMMIT
 SELECT 'eris'::planet::text
+SELECT * FROM json_to_record('{"a": 1}') AS (b int, b text)
+SELECT timezone('::/0', '00:00:00+15:59'::timetz)
+SELECT ROW(NULL, 1) <= ROW(c::int2, 2) FROM (SELECT 100000 AS c OFFSET 0) t
+SELECT c::int2 + (ROW(NULL, 1) > ROW(c, c))::int FROM (SELECT 100000 AS c OFFSET 0) t
+SELECT initcap(c::name), initcap('é'::text::name), initcap('é'::name) FROM (SELECT 'é'::bpchar AS c OFFSET 0) t
+SELECT '22003003-04-12 0:05:06 America/New_York'::timetz, '500000-07-01 0:05 America/New_York'::timetz
