@@ -59,7 +59,8 @@ final class BatchBinds {
         case byte[] bytes -> encoded.add(bytes);
         case StreamWrapper data when data.getBytes() != null ->
             encoded.add(
-                Arrays.copyOfRange(data.getBytes(), data.getOffset(), data.getOffset() + data.getLength()));
+                Arrays.copyOfRange(
+                    data.getBytes(), data.getOffset(), data.getOffset() + data.getLength()));
         case Object _ when isNull -> encoded.add(null);
         case null, default -> {
           return Optional.empty();

@@ -107,11 +107,18 @@ final class ImportProgress {
 
   /// Runs the work that imports all remaining rows, and deletes the progress in its transaction.
   void finish(Runnable work) {
- Supplier<Optional<String>> rest = () -> { work.run(); return Optional.empty(); };
- if (storedProgress.isPresent()) { commit(rest); } else {
- // One transaction imports the whole file, as if before any other import began.
- var _ = transaction.run(rest);
- } }
+    Supplier<Optional<String>> rest =
+        () -> {
+          work.run();
+          return Optional.empty();
+        };
+    if (storedProgress.isPresent()) {
+      commit(rest);
+    } else {
+      // One transaction imports the whole file, as if before any other import began.
+      var _ = transaction.run(rest);
+    }
+  }
 
   private void commit(Supplier<Optional<String>> work) {
     storedProgress = transaction.run(() -> attempt(work));
@@ -119,7 +126,7 @@ final class ImportProgress {
 
   private Optional<String> attempt(Supplier<Optional<String>> work) {
     Optional<String> next = work.get();
- 
+
     if (!stored().equals(storedProgress)) {
       transaction.sql().run("ROLLBACK");
       if (committed().equals(storedProgress)) {

@@ -35,7 +35,8 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
   /// Returns how the rows of several executions can be known before the first.
   Series.Foresight foresight() {
     if (!(plan.main() instanceof Command.Write(var change, var input))
-        || input.isPresent() || change.table().description().definition().isPartitioned()
+        || input.isPresent()
+        || change.table().description().definition().isPartitioned()
         || !plan.changes().isEmpty()
         || dependencies.locksRows
         || !dependencies.routines.isEmpty()
@@ -60,10 +61,12 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
         : source instanceof Relation.Values;
   }
 
-  /// A partition can have triggers of its own, and so can a table that a referential action reaches.
+  /// A partition can have triggers of its own, and so can a table that a referential action
+  /// reaches.
   boolean mayFireTriggers(Change change) {
     boolean onlyInserts = change.command().equals("INSERT") && change.conflict().isEmpty();
-    return change.table().description().definition().isPartitioned() || !change.table().description().rules().get().triggers().isEmpty()
+    return change.table().description().definition().isPartitioned()
+        || !change.table().description().rules().get().triggers().isEmpty()
         || (!onlyInserts
             && hasTriggersBelow(change.table().description().definition(), new HashSet<>()));
   }

@@ -82,7 +82,7 @@ record Comparisons(ScalarBinder scalars) {
     // The first pair that is unequal or has a NULL decides.
     scalars.binder().enter(2 * pairs.size());
     pairs.replaceAll(Comparisons::withUnfoldedNulls);
- Scalar rest = pairs.removeLast();
+    Scalar rest = pairs.removeLast();
     for (Call pair : pairs.reversed()) {
       Call decision = Constructors.overLocals(pair);
       Scalar isEqual = scalars.operator("=", decision.arguments());
@@ -96,11 +96,16 @@ record Comparisons(ScalarBinder scalars) {
   }
 
   /// PostgreSQL evaluates both fields of a pair, even if one is the constant NULL.
- private static Call withUnfoldedNulls(Call pair) {
- return (Call) pair.map(field -> field instanceof Constant constant && constant.value() == null ? new Call(Forms.UNFOLDED, field.type(), field) : field);
- }
+  private static Call withUnfoldedNulls(Call pair) {
+    return (Call)
+        pair.map(
+            field ->
+                field instanceof Constant constant && constant.value() == null
+                    ? new Call(Forms.UNFOLDED, field.type(), field)
+                    : field);
+  }
 
- /// Compares a value or a row constructor with the columns of a subquery.
+  /// Compares a value or a row constructor with the columns of a subquery.
   private Scalar withColumns(String name, Expr operand, Relation rows) {
     Scalar left = scalars.bind(operand);
     return pairwise(

@@ -99,9 +99,9 @@ record FunctionItems(ScalarBinder scalars) {
       return value;
     }
     if (Set.copyOf(alias.columns()).size() < alias.columns().size()) {
- throw SqlState.DUPLICATE_COLUMN.error("a column name is specified more than once");
- }
- var fields = new ArrayList<Field>();
+      throw SqlState.DUPLICATE_COLUMN.error("a column name is specified more than once");
+    }
+    var fields = new ArrayList<Field>();
     for (TypeName written : alias.types()) {
       Field type = scalars.binder().type(written);
       fields.add(new Field(alias.columns().get(fields.size()), type.type(), type.modifier()));

@@ -13,16 +13,24 @@ final class Origins {
   private final Map<Integer, Field.Origin> byColumn = new HashMap<>();
 
   /// The computed columns of a view that is changed. An equal expression has no origin.
- private final IdentityHashMap<Scalar, Field.Origin> byExpression = new IdentityHashMap<>();
+  private final IdentityHashMap<Scalar, Field.Origin> byExpression = new IdentityHashMap<>();
 
- Field.Origin of(Scalar value) {
- return value instanceof Scalar.Column column ? byColumn.getOrDefault(column.id(), Field.Origin.NONE) : byExpression.getOrDefault(value, Field.Origin.NONE);
- }
+  Field.Origin of(Scalar value) {
+    return value instanceof Scalar.Column column
+        ? byColumn.getOrDefault(column.id(), Field.Origin.NONE)
+        : byExpression.getOrDefault(value, Field.Origin.NONE);
+  }
 
- void set(Scalar value, Field.Origin origin) {
- if (origin.relation() == 0) { return; }
- if (value instanceof Scalar.Column column) { byColumn.put(column.id(), origin); } else { byExpression.put(value, origin); }
- }
+  void set(Scalar value, Field.Origin origin) {
+    if (origin.relation() == 0) {
+      return;
+    }
+    if (value instanceof Scalar.Column column) {
+      byColumn.put(column.id(), origin);
+    } else {
+      byExpression.put(value, origin);
+    }
+  }
 
   /// Notes that a source has the columns of a relation, and returns it.
   Source set(Source source, int relation) {

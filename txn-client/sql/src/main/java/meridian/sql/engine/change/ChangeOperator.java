@@ -98,7 +98,7 @@ final class ChangeOperator {
             .toList());
   }
 
-  private void readAhead(List<Step> steps, TableChanges changes) {
+  private void readAhead(List<Step> steps, RowChanges changes) {
     changes.readAhead(
         steps.stream()
             .filter(step -> step.action().event() != Event.DELETE)
@@ -272,7 +272,7 @@ final class ChangeOperator {
     return upsertValues.orElseThrow().run(old.values(), width(), row, 0, frame).stream()
         .findFirst()
         // A WITH query that SET reads may have changed the row. Only the first change counts.
-        .filter(_ -> changes.writer.changerOf(old) != Storage.Changer.THIS_COMMAND)
+        .filter(_ -> changes.changerOf(old) != Storage.Changer.THIS_COMMAND)
         .flatMap(
             values ->
                 changes.updateInPlace(

@@ -122,9 +122,10 @@ final class TableChanges implements RowChanges {
       return;
     }
     var events = new AfterEvents(context);
-    for (ForeignKey key : fromChildren()) {
+    for (Reference child : fromChildren()) {
       deleted.stream()
-          .flatMap(row -> key.afterParentChange(row, Optional.empty()).stream())
+          .flatMap(
+              row -> child.key().afterParentChange(child.convert(row), Optional.empty()).stream())
           .filter(doubt -> !context.storage().deferred().defers(doubt))
           .forEach(doubt -> events.addOfParent(doubt, Optional.empty()));
     }

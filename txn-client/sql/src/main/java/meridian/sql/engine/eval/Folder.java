@@ -81,8 +81,10 @@ public final class Folder {
       return call;
     }
     // A constant of type `name` would have the collation C, which the call may lack.
- boolean losesCollation = call.type().equals(NAME) && !ScalarCompiler.hasCollationC(call);
- return call.is(Forms.COLLATE_C) || losesCollation ? call : keepingCollation(call, evaluated(call));
+    boolean losesCollation = call.type().equals(NAME) && !ScalarCompiler.hasCollationC(call);
+    return call.is(Forms.COLLATE_C) || losesCollation
+        ? call
+        : keepingCollation(call, evaluated(call));
   }
 
   /// A constant has no operands from which to inherit a collation, so it needs a mark.

@@ -156,8 +156,8 @@ public final class Memory implements AutoCloseable {
   public final class Account {
     private final @Nullable Account parent;
     // Most accounts have neither parts nor files.
- private Set<Account> parts = Set.of();
- private List<TemporaryFiles.File> files = List.of();
+    private Set<Account> parts = Set.of();
+    private List<TemporaryFiles.File> files = List.of();
     private long held;
     private long borrowed;
 
@@ -169,7 +169,7 @@ public final class Memory implements AutoCloseable {
     public Account open() {
       var part = new Account(this);
       parts = parts.isEmpty() ? new LinkedHashSet<>(2) : parts;
- parts.add(part);
+      parts.add(part);
       return part;
     }
 
@@ -206,7 +206,7 @@ public final class Memory implements AutoCloseable {
     TemporaryFiles.File newFile() {
       budget.hasSpilled = true;
       files = files.isEmpty() ? new ArrayList<>() : files;
- files.add(budget.files.create());
+      files.add(budget.files.create());
       return files.getLast();
     }
 

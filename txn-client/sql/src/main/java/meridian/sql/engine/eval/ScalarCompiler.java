@@ -101,8 +101,11 @@ public final class ScalarCompiler {
     if (type.category() != Category.STRING) {
       return false;
     }
-    boolean inherits = scalar instanceof Scalar.Call && scalar.operands().stream().anyMatch(one -> one.type().category() == Category.STRING);
- return (type.equals(NAME) && !inherits) || (scalar instanceof Scalar.Call call && call.is(Forms.COLLATE_C))
+    boolean inherits =
+        scalar instanceof Scalar.Call
+            && scalar.operands().stream().anyMatch(one -> one.type().category() == Category.STRING);
+    return (type.equals(NAME) && !inherits)
+        || (scalar instanceof Scalar.Call call && call.is(Forms.COLLATE_C))
         || scalar.operands().stream().anyMatch(ScalarCompiler::hasCollationC);
   }
 

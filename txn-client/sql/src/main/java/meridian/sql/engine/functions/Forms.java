@@ -48,9 +48,10 @@ public final class Forms {
   public static final Overload COLLATE_C = strict("collate C", new Body.Same());
 
   /// Returns its argument, and keeps the calls around it from being folded.
- public static final Overload UNFOLDED = form("unfolded", Volatility.STABLE, false, (Body.General<?>) call -> call.value(0));
+  public static final Overload UNFOLDED =
+      form("unfolded", Volatility.STABLE, false, (Body.General<?>) call -> call.value(0));
 
- /// Converts through the text form.
+  /// Converts through the text form.
   public static final Overload VIA_TEXT = strict("via text", (Body.General<?>) Forms::viaText);
 
   /// Like [#VIA_TEXT], for types whose text form depends on the session or the catalog.

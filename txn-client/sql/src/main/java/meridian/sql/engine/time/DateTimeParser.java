@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// those that it has, so a date may be followed by a time and a zone.
 public final class DateTimeParser {
   private static final int SHORT_LENGTH_MAX = 129;
-  /// The days of 400 years.
- private static final long DAYS_PER_CYCLE = 146_097;
 
- private static final int TIMESTAMP_LENGTH_MAX = 153;
+  /// The days of 400 years.
+  private static final long DAYS_PER_CYCLE = 146_097;
+
+  private static final int TIMESTAMP_LENGTH_MAX = 153;
 
   /// What a preceding `T` or `J` says about the next number.
   private enum Label {
@@ -119,10 +120,15 @@ public final class DateTimeParser {
     if (zone == null && !fields.hasAny(DATE)) {
       return time.today(context);
     }
-    // The calendar repeats itself, so a date beyond all timestamps has the offset of an earlier one.
- long days = fields.days();
- long alike = days < 2 * DAYS_PER_CYCLE ? days : DAYS_PER_CYCLE + days % DAYS_PER_CYCLE;
- return new TimeTz(time, days + Date.JULIAN_DAYS > Integer.MAX_VALUE ? 0 : offsetOf(Timestamp.count(alike, time.micros())));
+    // The calendar repeats itself, so a date beyond all timestamps has the offset of an earlier
+    // one.
+    long days = fields.days();
+    long alike = days < 2 * DAYS_PER_CYCLE ? days : DAYS_PER_CYCLE + days % DAYS_PER_CYCLE;
+    return new TimeTz(
+        time,
+        days + Date.JULIAN_DAYS > Integer.MAX_VALUE
+            ? 0
+            : offsetOf(Timestamp.count(alike, time.micros())));
   }
 
   private long days() {

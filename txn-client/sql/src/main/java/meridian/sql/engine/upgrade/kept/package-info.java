@@ -4,4 +4,3 @@
 ///
 /// **Internal**: not part of the public API.
 package meridian.sql.engine.upgrade.kept;
-
