@@ -144,7 +144,7 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   /// Returns an action that restores the present holds.
   public Runnable mark() {
-    List<Hold> present = List.copyOf(holds);
+    List<Hold> present = holds.isEmpty() ? List.of() : List.copyOf(holds);
     return () -> {
       holds.clear();
       holds.addAll(present);

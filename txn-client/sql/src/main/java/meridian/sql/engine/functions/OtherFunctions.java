@@ -1,5 +1,6 @@
 package meridian.sql.engine.functions;
 
+import static java.util.Objects.requireNonNull;
 import static meridian.sql.engine.functions.Overload.Kind.ASSIGNMENT_CAST;
 import static meridian.sql.engine.functions.Overload.Kind.IMPLICIT_CAST;
 import static meridian.sql.engine.types.BooleanType.BOOL;
@@ -83,7 +84,7 @@ final class OtherFunctions {
   }
 
   private static ArrayValue usable(ArrayValue labels, Call call) {
-    return labels.map(label -> usable((String) label, call));
+    return labels.map(label -> usable((String) requireNonNull(label), call));
   }
 
   private static String end(List<String> labels) {

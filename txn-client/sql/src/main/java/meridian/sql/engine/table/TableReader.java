@@ -89,6 +89,10 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
     StoredIndex index = path.index();
     List<Field> fields = path.fields();
     if (table.homes.isEmpty() || table.homes.get().isGlobal(index)) {
+      if (ranges.size() == 1) { // Most statements search for one key, and need no merging.
+        KeyRange only = index.keys(ranges.getFirst(), fields);
+        return List.of(only.isEmpty() ? List.of() : List.of(nearest(only)));
+      }
       return List.of(
           disjoint(ranges.stream().map(range -> index.keys(range, fields)), isReversed).stream()
               .map(this::nearest)

@@ -72,7 +72,10 @@ public final class FormerFunctions {
                               call.get(0, TEXT.array())
                                   .map(
                                       text ->
-                                          FormerTimes.parse((String) text, type, call.context())),
+                                          text == null
+                                              ? null
+                                              : FormerTimes.parse(
+                                                  (String) text, type, call.context())),
                           TEXT.array())))
           .toList();
 
