@@ -32,7 +32,7 @@ import meridian.exit.ExitCode;
 public final class LargeFaultsBench {
   public static final int SERVERS = 3;
   private static final int DAMAGED_BYTES = 1 << 20;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration RECOVERY_MAX = Duration.ofHours(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -87,22 +87,22 @@ public final class LargeFaultsBench {
     }
   }
 
-  /// The first server is damaged only after the replacement, so that each row keeps a copy.
+  /// The disk is replaced before any damage, so that each row keeps a copy.
   private void injectFaults(ServerProcesses servers, WorkerThreads writers)
       throws BenchmarkException, IOException, InterruptedException {
     awaitLoad(0.2, writers);
     restart(servers, 1);
-    awaitLoad(0.35, writers);
-    await("damaging a table of n2", () -> damage(servers.data(2)));
-    awaitLoad(0.5, writers);
+    awaitLoad(0.4, writers);
     long startNanos = System.nanoTime();
     servers.replaceDisk(3);
     await("replacing the disk of n3", () -> isRetired(servers, "n3"));
     figures.put("replacementSeconds", secondsSince(startNanos));
+    awaitLoad(0.6, writers);
+    await("damaging a table of n2", () -> damage(servers.data(2)));
     awaitLoad(0.7, writers);
-    await("damaging a table of n1", () -> damage(servers.data(1)));
-    awaitLoad(0.85, writers);
     restart(servers, 2);
+    awaitLoad(0.85, writers);
+    await("damaging a table of n1", () -> damage(servers.data(1)));
   }
 
   private void awaitLoad(double share, WorkerThreads writers)

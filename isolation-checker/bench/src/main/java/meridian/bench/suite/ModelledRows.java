@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import meridian.client.Batch;
 import meridian.client.Database;
@@ -29,6 +30,7 @@ final class ModelledRows {
   private static final int ROWS_PER_DELETION = 10;
 
   private static final int ATTEMPTS_MAX = 10;
+  private static final long PAUSE_NANOS = 1_000_000_000;
 
   private final int valueBytes;
   private final int batchRows;
@@ -57,11 +59,14 @@ final class ModelledRows {
     return failures.get();
   }
 
-  /// Inserts one writer's batches, and then keeps changing them until [#stop].
+  /// Inserts one writer's batches, and then keeps changing them slowly until [#stop].
   void write(Database db, int writer) {
     var random = new SplittableRandom(writer);
     int own = Math.ceilDiv(generations.length - writer, WRITERS);
     for (int inserted = 0; !isStopping; ) {
+      if (inserted == own) {
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
       if (inserted == own || (inserted > 0 && random.nextInt(COMMITS_PER_CHANGE) == 0)) {
         commit(db, writer + WRITERS * random.nextInt(inserted));
       } else {
