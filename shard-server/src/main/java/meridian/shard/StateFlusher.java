@@ -41,6 +41,10 @@ final class StateFlusher {
   /// its shards at once, and could otherwise fill the heap (rule M7).
   private static final long CATCH_UP_LOGS_PER_NODE = 4;
 
+  /// What all replicas of a node together retain while no member lags or is absent. The heap would
+  /// otherwise grow with the number of shards, and so with the data.
+  private static final long SPARE_LOG_BYTES = 4 << 20;
+
   /// The kind of data that a flush writes.
   enum FlushKind {
     /// Applied changes that are buffered in memory.
@@ -300,12 +304,24 @@ final class StateFlusher {
         Math.min(
             sender.cutThroughMax(now),
             replica().leader().map(leader -> leader.cutThroughMax(now)).orElse(Long.MAX_VALUE));
-    long through = log.cutThroughToKeep(tuning.retainedEntries() / sharers, bytes / sharers);
+    long keptBytes = bytes / sharers;
+    if (areAllMembersPresent(now)) {
+      keptBytes = Math.min(keptBytes, SPARE_LOG_BYTES / Math.max(1, replicas));
+    }
+    long through = log.cutThroughToKeep(tuning.retainedEntries() / sharers, keptBytes);
     if (wanted < through) { // Measure the log again only if a peer needs more of it.
       through =
           Math.min(through, Math.max(wanted, log.cutThroughToKeep(Long.MAX_VALUE, wantedBytes)));
     }
     replica().cut(Math.min(flushedMetadata.slot(), through), now, out);
+  }
+
+  /// A follower does not know how far the others are, but needs its log only if it becomes leader.
+  private boolean areAllMembersPresent(Now now) {
+    List<NodeId> others = replica().membership().others();
+    return replica().leader().isPresent()
+        ? owner.group().areCurrent(others, now)
+        : layout.partitions().reachesAll(others);
   }
 
   private VersionStore versions() {

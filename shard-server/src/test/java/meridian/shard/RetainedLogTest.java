@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.node.Input;
@@ -40,6 +42,40 @@ class RetainedLogTest {
     assertTrue(fixture.fetches().isEmpty());
   }
 
+  /// The replicas of a node share 4 MiB, however much each has logged.
+  @Test
+  void aLongLogIsKeptOnlyWhileAMemberIsAbsent() {
+    List.of(4, 40).forEach(RetainedLogTest::assertRetentionWith);
+  }
+
+  private static void assertRetentionWith(int shards) {
+    var retaining = new TransferFixture(Tuning.builder().flushEntries(1).flushMicros(1).build());
+    retaining.run(1_000_000, A, B, C);
+    for (NodeId node : List.of(A, B)) {
+      retaining.step(node, new Input.Mapped(mapOf(shards), List.of(A)));
+      retaining.step(node, new Input.Measured(C, 100));
+    }
+    long share = (4L << 20) / shards / ENTRY_BYTES;
+
+    // The last entry may not be flushed yet.
+    assertTrue(
+        entriesKeptAfterWrites(retaining, A, B, C).stream().allMatch(kept -> kept <= share + 1));
+    assertTrue(entriesKeptAfterWrites(retaining, A, B).stream().allMatch(kept -> kept >= 10));
+  }
+
+  /// Returns the large entries in the logs of A and B.
+  private static List<Long> entriesKeptAfterWrites(TransferFixture fixture, NodeId... alive) {
+    for (int step = 0; step < 60; step++) {
+      // Stands in for the pings between followers, which exchange no other messages.
+      Stream.of(alive).forEach(node -> fixture.step(B, new Input.Measured(node, 100)));
+      if (step >= 48) {
+        fixture.write(A, "a" + step, ENTRY_BYTES, alive);
+      }
+      fixture.run(50_000, alive);
+    }
+    return List.of(largeEntries(fixture, A), largeEntries(fixture, B));
+  }
+
   private long entriesKeptWith(int shards) {
     fixture.run(1_000_000, A, B, C);
     fixture.step(A, new Input.Mapped(mapOf(shards), List.of(A)));
@@ -52,7 +88,11 @@ class RetainedLogTest {
       fixture.write(A, "a" + i, ENTRY_BYTES, A, B, C);
       fixture.run(50_000, A, B, C);
     }
-    Log log = fixture.machines.get(A).replica().group().log();
+    return largeEntries(fixture, A);
+  }
+
+  private static long largeEntries(TransferFixture fixture, NodeId node) {
+    Log log = fixture.machines.get(node).replica().group().log();
     return LongStream.rangeClosed(log.slotFirst(), log.slotLast())
         .filter(slot -> log.get(slot).sizeBytes() > ENTRY_BYTES)
         .count();

@@ -126,6 +126,12 @@ public final class PartialPartitions {
     }
   }
 
+  /// Whether this node is known to reach all of some servers.
+  public boolean reachesAll(List<NodeId> servers) {
+    return reachability.isKnown()
+        && servers.stream().noneMatch(reachability.unreachable()::contains);
+  }
+
   /// Whether a server reaches all that this one reaches, and more. Coordinators count only if both
   /// reach the same servers. This order has no cycles, so leaders come to rest.
   public boolean reachesMore(NodeId server, Now now) {
