@@ -1,7 +1,5 @@
 package meridian.sql.engine.session;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import java.util.function.Supplier;
 import meridian.client.MeridianException;
 import meridian.sql.engine.table.Rerun;
