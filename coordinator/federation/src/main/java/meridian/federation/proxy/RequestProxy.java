@@ -91,7 +91,7 @@ public final class RequestProxy {
         default -> {} // The other messages concern leader placement and migrations.
       }
     } catch (CorruptRecord damaged) {
-      replica.damaged();
+      replica.damaged(damaged);
     }
   }
 
@@ -117,7 +117,7 @@ public final class RequestProxy {
       votes.applied(entry, out);
       results.applied(entry);
     } catch (CorruptRecord damaged) {
-      replica.damaged();
+      replica.damaged(damaged);
     }
   }
 

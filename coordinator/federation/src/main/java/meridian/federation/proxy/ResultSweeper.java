@@ -88,7 +88,7 @@ final class ResultSweeper {
       try {
         replica.state().scan(scan.range, false, scan);
       } catch (CorruptRecord damaged) {
-        replica.damaged();
+        replica.damaged(damaged);
         return;
       }
       if (!scan.obsolete.isEmpty()) {

@@ -56,7 +56,7 @@ public final class WatchProxy {
         try {
           action.accept(handler);
         } catch (CorruptRecord damaged) {
-          replica.damaged();
+          replica.damaged(damaged);
         }
       }
     }

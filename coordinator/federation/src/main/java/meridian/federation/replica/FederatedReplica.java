@@ -74,6 +74,9 @@ public final class FederatedReplica {
 
   private Optional<StateRecovery> recovery = Optional.empty();
 
+  /// Damage that has stopped the replica, until its repair has ended.
+  private Optional<StateExtent> stoppedBy = Optional.empty();
+
   /// Whether damage calls for a transfer. If that stalls before it has erased the state, the
   /// replica serves the intact rest again.
   private boolean isDamaged;
@@ -216,7 +219,7 @@ public final class FederatedReplica {
         }
       } catch (CorruptRecord damage) {
         host.discard();
-        damaged();
+        damaged(damage);
       }
     }
     sources.applied(validatorState().head().header());
@@ -228,7 +231,10 @@ public final class FederatedReplica {
 
   private void recover(Now now) {
     if (isAvailable()) {
-      recovery = running.flushAtCheckpoint().map(this::repair);
+      recovery =
+          running
+              .flushAtCheckpoint()
+              .map(at -> repair(at.checkpoint(), at.manifest(), foundByRead));
       if (recovery.isPresent()) {
         return;
       }
@@ -238,6 +244,16 @@ public final class FederatedReplica {
         if (foundByRead.isPresent() || !reader.damage(host.shard()).isEmpty()) {
           running.requestCheckpoint(now);
         }
+      }
+    }
+    if (recovery.isEmpty() && stoppedBy.isPresent()) {
+      recovery =
+          manifests
+              .load(first)
+              .filter(_ -> !needsState())
+              .map(stored -> repair(RangeRepair.checkpointOf(stored), stored, stoppedBy));
+      if (recovery.isEmpty()) {
+        endRepair(StateTransfer.Progress.STALLED);
       }
     }
     if (recovery.isEmpty() && (transferFrom.isPresent() || isDamaged)) {
@@ -258,6 +274,7 @@ public final class FederatedReplica {
         }
         sources.transferEnded(progress == StateTransfer.Progress.STALLED, host.self(), now);
       }
+      endRepair(progress);
       foundByRead = Optional.empty();
       budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
@@ -266,15 +283,15 @@ public final class FederatedReplica {
     }
   }
 
-  private StateRecovery repair(StateFlusher.Frozen at) {
+  /// Falls back to a transfer if the replica cannot run, and peers no longer have its stored state.
+  private void endRepair(StateTransfer.Progress progress) {
+    isDamaged = stoppedBy.isPresent() && progress == StateTransfer.Progress.STALLED;
+    stoppedBy = Optional.empty();
+  }
+
+  private StateRecovery repair(Timestamp checkpoint, Manifest stored, Optional<StateExtent> found) {
     return new RangeRepair(
-        chooseSources(),
-        host.self(),
-        at.checkpoint(),
-        at.manifest().tables(),
-        foundByRead,
-        reader,
-        host);
+        chooseSources(), host.self(), checkpoint, stored.tables(), found, reader, host);
   }
 
   private Committee chooseSources() {
@@ -381,10 +398,10 @@ public final class FederatedReplica {
     return running.validator().applied();
   }
 
-  /// Schedules a transfer that replaces a damaged state, unless one is in progress.
-  public void damaged() {
+  /// Stops the replica until it has repaired damage that it cannot work around (rule D16).
+  public void damaged(CorruptRecord damage) {
     if (!isRecovering()) {
-      isDamaged = true;
+      stoppedBy = Optional.of(damage.extent());
     }
   }
 
@@ -421,7 +438,7 @@ public final class FederatedReplica {
   }
 
   private boolean isRecovering() {
-    return isDamaged || recovery.isPresent() || needsState();
+    return isDamaged || stoppedBy.isPresent() || recovery.isPresent() || needsState();
   }
 
   public ShardState state() {

@@ -119,11 +119,10 @@ final class StateFlusher {
   ///
   /// @param limit keeps garbage collection from deleting the rows of checkpoints that peers are
   ///   reading (rule D8)
-  void tick(Optional<GarbageCollectionLimit> limit, Now now) {
+  void tick(GarbageCollectionLimit limit, Now now) {
     if (now.monotonicMicros() >= forgetAtMicros) {
       forgetAtMicros = now.monotonicMicros() + FORGET_MICROS;
-      SettlementProgress settlement =
-          limit.map(GarbageCollectionLimit::settlement).orElse(validator.settlement());
+      SettlementProgress settlement = limit.settlement();
       outcomes.forget(settlement);
       validator.index().forget(settlement);
     }
@@ -135,8 +134,7 @@ final class StateFlusher {
       flushingBytes = unflushedBytes();
       ShardMetadata tables = state.tables();
       manifests.save(new Manifest(tables, validator.applied()), flushedSlot);
-      long horizonSlot =
-          limit.map(GarbageCollectionLimit::horizonSlot).orElse(tables.horizonSlot());
+      long horizonSlot = limit.horizonSlot();
       host.flush(state.versions().flush(ManifestStore.withHorizonSlot(tables, horizonSlot)));
       flushedSlot = tables.slot();
       computedBytes = 0;

@@ -11,6 +11,13 @@ import meridian.storage.records.RecordTable;
 /// Keeps the [Manifest] of each offered checkpoint on disk, in pieces, to save memory. A manifest
 /// includes the shard's undecided transactions and read timestamps, and each peer can request two.
 final class CheckpointManifestStore {
+  /// A manifest of `length` bytes in `store`.
+  record Stored(CheckpointManifestStore store, long number, int length) {
+    byte[] piece(int offset) {
+      return store.piece(number, offset);
+    }
+  }
+
   /// The manifests' pieces, keyed by manifest number and offset.
   private final RecordTable pieces;
 

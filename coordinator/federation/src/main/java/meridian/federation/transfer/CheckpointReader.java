@@ -13,7 +13,6 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.state.VersionStore;
-import meridian.storage.ShardMetadata;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.validation.ScanBudget;
@@ -43,37 +42,33 @@ final class CheckpointReader {
   private final SettlementProgress settlement;
   private final long height;
   private final Timestamp beginMax;
-  private final CheckpointManifestStore manifests;
-  private final long manifestNumber;
-  private final int manifestLength;
+  private final Optional<CheckpointManifestStore.Stored> manifest;
   private final ToLongFunction<TxnId> endedAt;
 
+  /// @param manifest empty if the checkpoint serves only repairs, which need none
   /// @param endedAt returns the height at which a transaction ended; it may return 0 for one that
   ///   ended at or before the checkpoint's height
   CheckpointReader(
       Timestamp id,
       Validator validator,
-      CheckpointManifestStore manifests,
+      ChainPosition position,
+      Optional<CheckpointManifestStore.Stored> manifest,
       ToLongFunction<TxnId> endedAt) {
     this.id = id;
     this.versions = validator.state().versions();
     this.index = validator.index();
-    ShardMetadata tables = validator.state().tables();
-    this.slot = tables.slot();
-    this.horizonSlot = tables.horizonSlot();
-    this.ctsMax = tables.ctsMax();
-    this.settlement = validator.settlement();
-    this.height = validator.applied().head().height();
-    byte[] manifest = Encoder.encode(new Manifest(tables, validator.applied())::write);
-    this.manifests = manifests;
-    this.manifestNumber = manifests.add(manifest);
-    this.manifestLength = manifest.length;
+    this.slot = position.slot();
+    this.horizonSlot = position.limit().horizonSlot();
+    this.ctsMax = position.ctsMax();
+    this.settlement = position.limit().settlement();
+    this.height = position.height();
+    this.manifest = manifest;
     this.beginMax = versions.newestOutcomeId().map(TxnId::begin).orElse(Timestamp.ZERO);
     this.endedAt = endedAt;
   }
 
-  /// Returns the id of a checkpoint that a halted shard offers without a request in the chain. The
-  /// id is the block height, which cannot collide with the timestamps that identify requested
+  /// Returns the id of a checkpoint that a replica offers without a request in the chain. The id is
+  /// the block height, which cannot collide with the timestamps that identify requested
   /// checkpoints.
   static Timestamp unloggedId(long height) {
     return new Timestamp(height);
@@ -83,12 +78,13 @@ final class CheckpointReader {
     return new GarbageCollectionLimit(height, horizonSlot, settlement);
   }
 
-  long manifestNumber() {
-    return manifestNumber;
+  boolean hasManifest(long number) {
+    return manifest.filter(stored -> stored.number() == number).isPresent();
   }
 
-  Timestamp id() {
-    return id;
+  boolean serves(Query.OfCheckpoint query) {
+    return query.checkpoint().equals(id)
+        && (manifest.isPresent() || !(query instanceof Query.ManifestBytes));
   }
 
   /// Advances a scan by a bounded amount of work, since it may have to skip any number of rows
@@ -115,10 +111,11 @@ final class CheckpointReader {
   }
 
   private Query.OfCheckpoint readManifest(int offset, StatePiece piece) {
-    byte[] bytes = manifests.piece(manifestNumber, offset);
+    CheckpointManifestStore.Stored stored = manifest.orElseThrow();
+    byte[] bytes = stored.piece(offset);
     piece.add(bytes);
     int end = offset + bytes.length;
-    return end < manifestLength
+    return end < stored.length()
         ? new Query.ManifestBytes(id, end)
         : new Query.VersionRows(id, Key.EMPTY, Timestamp.MAX);
   }

@@ -57,6 +57,11 @@ public final class RangeRepair extends StateRecovery {
     this.found = found;
   }
 
+  /// Returns the checkpoint under which peers offer a stored state while it is recent (rule D16).
+  public static Timestamp checkpointOf(Manifest stored) {
+    return CheckpointReader.unloggedId(stored.validator().head().height());
+  }
+
   @Override
   public Progress advance(Now now) {
     rest = rest.or(this::takeLast);

@@ -11,7 +11,6 @@ import meridian.federation.validate.Validator;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.model.NodeId;
-import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Now;
 import meridian.state.ShardState;
@@ -51,8 +50,8 @@ public final class StateServer {
     checkpoints.applied(block, now);
   }
 
-  /// Returns the limit on garbage collection while a peer may read a checkpoint.
-  public Optional<GarbageCollectionLimit> collectionLimit() {
+  /// Returns the limit on garbage collection that keeps what peers may still read.
+  public GarbageCollectionLimit collectionLimit() {
     return checkpoints.limit();
   }
 
@@ -74,7 +73,7 @@ public final class StateServer {
     checkpoints.tick(now);
     for (NodeId peer : List.copyOf(waiting.keySet())) {
       PendingQuery asked = Objects.requireNonNull(waiting.get(peer));
-      if (asked.query instanceof Query.OfCheckpoint query && isLost(peer, query.checkpoint())) {
+      if (asked.query instanceof Query.OfCheckpoint query && isLost(peer, query)) {
         replies.accept(peer, PieceReply.refusal(query));
         endScan(peer);
         waiting.remove(peer);
@@ -105,8 +104,8 @@ public final class StateServer {
     return damage;
   }
 
-  private boolean isLost(NodeId peer, Timestamp checkpoint) {
-    return checkpoints.use(peer, checkpoint).isEmpty() && !checkpoints.expects(peer, checkpoint);
+  private boolean isLost(NodeId peer, Query.OfCheckpoint query) {
+    return checkpoints.use(peer, query).isEmpty() && !checkpoints.expects(peer, query.checkpoint());
   }
 
   private static PieceReply reply(PendingQuery asked, StatePiece piece) {
@@ -137,7 +136,7 @@ public final class StateServer {
   /// Advances a peer's checkpoint scan, and returns the piece once it is complete. Memory for a
   /// whole piece is reserved at the start, so that every started scan can finish.
   private Optional<StatePiece> scan(NodeId peer, Query.OfCheckpoint query) {
-    Optional<CheckpointReader> reader = checkpoints.use(peer, query.checkpoint());
+    Optional<CheckpointReader> reader = checkpoints.use(peer, query);
     if (reader.isEmpty()
         || !budget.tryHold(validator.state().shard(), peer, StatePiece.BYTES_TARGET)) {
       endScan(peer);

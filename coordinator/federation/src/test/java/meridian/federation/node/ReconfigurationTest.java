@@ -39,6 +39,9 @@ import meridian.node.ClockStamp;
 import meridian.node.Envelope;
 import meridian.node.Input;
 import meridian.node.Now;
+import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
+import meridian.storage.StateExtent;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -134,9 +137,10 @@ class ReconfigurationTest {
     federation.machine(4).crash();
     federation.lie(2, ByzantineFault.SILENT);
     FederatedReplica replica = federation.node(3).replica(shard).orElseThrow();
-    replica.damaged();
+    replica.damaged(new CorruptRecord(shard, new StateExtent.Versions(RowSpan.ALL), "a test"));
     federation.drop((_, _) -> false);
-    federation.run(10_000);
+    // The newcomer never had this replica's stored state, so a repair stalls first.
+    federation.run(30_000);
     assertTrue(replica.isAvailable());
     assertServes(3);
   }

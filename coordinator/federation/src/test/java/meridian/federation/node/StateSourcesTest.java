@@ -31,7 +31,7 @@ class StateSourcesTest extends MembershipSchedules {
   void anInterruptedTransferResumesWhenASecondMemberAnswers() {
     federation.put(1, "old", "a");
     federation.drop((to, message) -> isIgnored(to, message) || carriesRows(message));
-    replica(3).damaged();
+    replica(3).transferState(FIRST);
     federation.run(6_000);
     replaceSecondMember();
     federation.machine(3).crash();

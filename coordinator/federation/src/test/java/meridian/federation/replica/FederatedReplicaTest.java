@@ -261,6 +261,7 @@ class FederatedReplicaTest {
     assertTrue(net.replica(1, S1).state().versions().outcome(txn).isPresent());
     net.skip(800_000);
     net.skip(11_000);
+    net.skip(31_000); // Until then, a peer could repair the state before the collection.
     assertEquals(Optional.empty(), net.replica(1, S1).state().versions().outcome(txn));
   }
 

@@ -11,6 +11,9 @@ import meridian.model.ShardId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.simulate.kernel.SimClock;
+import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
+import meridian.storage.StateExtent;
 import meridian.storage.records.BufferedRecords;
 import org.junit.jupiter.api.Test;
 
@@ -36,8 +39,9 @@ class SigningQueueTest {
     leader.endTurn(now, new Effects());
     assertFalse(leader.signing().isEmpty());
 
-    // No peer answers, so the transfer stalls and the replica starts again from its disk.
-    leader.damaged();
+    // No peer answers, so the repair and the transfer stall, and the replica starts again from its
+    // disk.
+    leader.damaged(new CorruptRecord(shard, new StateExtent.Versions(RowSpan.ALL), "a test"));
     leader.endTurn(now, new Effects());
     for (int second = 1; second < 120 && !leader.isAvailable(); second++) {
       leader.endTurn(new Now(second * 1_000_000L, SimClock.EPOCH_MICROS), new Effects());

@@ -4,6 +4,7 @@ import static meridian.federation.validate.TestParts.CONFIGURATION;
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.increment;
 import static meridian.federation.validate.TestParts.local;
+import static meridian.federation.validate.TestParts.number;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,8 +18,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.federation.agreement.BlockStore;
 import meridian.federation.replica.TestReplicas.Packet;
+import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
+import meridian.federation.transfer.RangeRepair;
 import meridian.ledger.format.Hash;
 import meridian.model.Key;
 import meridian.model.Limits;
@@ -27,6 +30,7 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.storage.TxnRecord;
+import meridian.storage.Version;
 import meridian.storage.records.BufferedRecords;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,14 +74,6 @@ class StateTransferTest {
 
   private static List<TxnRecord> outcomes(FederatedReplica replica) {
     return replica.state().versions().outcomes(Optional.empty(), Timestamp.MAX, 1_000);
-  }
-
-  private boolean hasTransferred() {
-    return net.delivered.stream()
-        .anyMatch(
-            packet ->
-                packet.message() instanceof ReplicaMessage.FetchState fetch
-                    && fetch.query() instanceof Query.OfCheckpoint);
   }
 
   @Test
@@ -191,14 +187,90 @@ class StateTransferTest {
   }
 
   @Test
-  void aDamagedStateIsReplacedByATransfer() {
+  void damageThatStopsValidationIsRepairedByRange() {
     assertTrue(site.disk.corruptVersion(S1, A, new Random(1)));
     assertTrue(site.disk.corruptOutcome(new Random(1)));
     site.restart();
     countFor(2_000);
     assertRestored();
-    assertTrue(hasTransferred());
+    assertFalse(hasFetchedManifest());
     assertEquals(List.of(), site.disk.findDamage());
+  }
+
+  /// Stops the replica at a damaged counter, and lets its peers go on without answering it.
+  private void stopAtDamage() {
+    assertTrue(site.disk.corruptVersion(S1, A, new Random(1)));
+    assertTrue(site.disk.corruptOutcome(new Random(1)));
+    site.restart();
+    net.drops = packet -> packet.message() instanceof ReplicaMessage.FetchState;
+    countFor(500);
+    assertFalse(site.replica.isAvailable());
+  }
+
+  /// Later versions or outcomes in the repaired state would make it count an increment twice.
+  @Test
+  void aStoppedReplicaGetsExactlyItsStoredState() {
+    List<TxnRecord> stored = outcomes(site.replica);
+    stopAtDamage();
+    countFor(6_000);
+    net.drops = packet -> packet.to() == 4 && packet.message() instanceof ReplicaMessage.Consensus;
+    net.run(1_500);
+    assertEquals(stored, outcomes(site.replica));
+    assertEquals(1, number(site.replica.state(), "a"));
+    net.drops = _ -> false;
+    countFor(2_000);
+    assertRestored();
+    assertFalse(hasFetchedManifest());
+  }
+
+  /// The peers' horizon passes the version that the stored state has at its own horizon.
+  @Test
+  void peersCollectNothingThatARecentStateHas() {
+    net.skip(11_000);
+    countFor(100);
+    net.skip(11_000);
+    net.skip(65_000);
+    net.skip(6_000);
+    Timestamp oldest = site.replica.state().versions().latest(A).orElseThrow().ts();
+    Timestamp before = new Timestamp(oldest.packed() - 1);
+    Optional<Version> kept = site.replica.state().versions().asOf(A, before);
+    long horizon = site.replica.state().horizonSlot();
+    assertTrue(kept.isPresent());
+    net.drops = packet -> packet.to() == 4;
+    net.skip(20_000);
+    net.skip(6_000);
+    assertTrue(net.replica(1, S1).state().horizonSlot() > horizon);
+    assertEquals(kept, net.replica(1, S1).state().versions().asOf(A, before));
+    net.skip(31_000);
+    net.skip(6_000);
+    assertEquals(Optional.empty(), net.replica(1, S1).state().versions().asOf(A, before));
+  }
+
+  @Test
+  void aRecentStateInUseOutlastsItsBlocks() {
+    Manifest stored = new Manifest(site.replica.state().tables(), site.replica.validatorState());
+    var query = new Query.OutcomeRows(RangeRepair.checkpointOf(stored), Optional.empty());
+    countFor(300);
+    net.delivered.clear();
+    net.send(new Packet(4, 1, new ReplicaMessage.FetchState(S1, query, true)));
+    net.run(100);
+    PieceReply piece = repliesOfFirstMember().getFirst();
+    assertFalse(piece.isRefusal());
+    skipWhileReading(40_000, piece);
+    assertTrue(isServed(piece));
+  }
+
+  @Test
+  void aStoppedReplicaTransfersIfItsStateIsNoLongerRecent() {
+    stopAtDamage();
+    net.skip(6_000);
+    net.site(1, S1).restart();
+    net.site(2, S1).restart();
+    net.drops = _ -> false;
+    net.run(500);
+    countFor(5_000);
+    assertRestored();
+    assertTrue(hasFetchedManifest());
   }
 
   /// Damages a key and an outcome that no later transaction needs.
@@ -357,6 +429,13 @@ class StateTransferTest {
     net.run(4_000);
     assertRestored();
     assertEquals(1, checkpointsRead());
+    // Rows this recent are served even without the checkpoint (rule D16), but its manifest is not.
+    PieceReply manifest =
+        repliesOfFirstMember().stream()
+            .filter(reply -> reply.query() instanceof Query.ManifestBytes && !reply.isRefusal())
+            .findFirst()
+            .orElseThrow();
+    assertTrue(isServed(manifest));
   }
 
   @Test
@@ -374,6 +453,10 @@ class StateTransferTest {
     site.replica.transferState(CONFIGURATION);
     net.run(1_000);
     assertRestored();
+    return repliesOfFirstMember();
+  }
+
+  private List<PieceReply> repliesOfFirstMember() {
     return net.delivered.stream()
         .flatMap(
             packet ->
@@ -419,6 +502,7 @@ class StateTransferTest {
     PieceReply piece = transferredPieces().getFirst();
     skipWhileReading(25 * 3_600_000L, piece);
     assertFalse(isServed(piece));
+    net.skip(31_000); // The state before the pause is recent until then.
     assertEquals(List.of(), outcomes(net.replica(1, S1)));
   }
 

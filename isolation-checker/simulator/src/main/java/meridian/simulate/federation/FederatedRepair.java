@@ -6,7 +6,8 @@ import java.util.function.Supplier;
 import meridian.federation.replica.FederatedReplica;
 
 /// Damages a version on an idle server, which must repair it while the attacks continue (rule D15).
-/// Under load, a transaction usually needs the damaged data first, which causes a transfer instead.
+/// Under load, a transaction usually needs the damaged data first, which stops the replica (rule
+/// D16).
 ///
 /// @param await runs the simulation until there is no obstacle
 record FederatedRepair(FederatedCluster cluster, Consumer<Supplier<Optional<String>>> await) {
