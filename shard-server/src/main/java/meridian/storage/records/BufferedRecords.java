@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.ShardId;
@@ -22,11 +24,17 @@ public final class BufferedRecords {
   /// Sorts after all tables, whose names begin with a non-negative shard number.
   private static final Key AFTER_ALL = Key.wrap(new byte[] {(byte) 0x80});
 
+  private static final int KNOWN_MAX = 4_096;
+
   private record Pending(Optional<byte[]> content, long batch) {}
 
   private final RecordStore store;
   private final NavigableMap<Key, Pending> pending = new TreeMap<>();
   private final EmptySpans empty = new EmptySpans();
+
+  /// Names of existing records that border on an empty span. A repeated search ends at one, and so
+  /// reads nothing: the store would have to open each of its tables.
+  private final NavigableSet<Key> known = new TreeSet<>();
 
   /// The number of the current turn's batch.
   private long batch;
@@ -75,8 +83,19 @@ public final class BufferedRecords {
     pending.put(name, new Pending(content, batch));
     hasWrites = true;
     if (content.isPresent()) {
-      empty.written(name);
+      if (empty.written(name)) {
+        remember(name);
+      }
+    } else if (known.remove(name)) {
+      empty.add(name, name.next());
     }
+  }
+
+  private void remember(Key name) {
+    if (known.size() == KNOWN_MAX) {
+      known.clear();
+    }
+    known.add(name);
   }
 
   Optional<byte[]> get(Key name) {
@@ -85,7 +104,12 @@ public final class BufferedRecords {
   }
 
   Optional<Key> ceiling(Key name) {
-    Optional<Key> found = searchForward(empty.skipForward(name));
+    Key from = empty.skipForward(name);
+    if (known.contains(from)) {
+      return Optional.of(from);
+    }
+    Optional<Key> found = from.equals(AFTER_ALL) ? Optional.empty() : searchForward(from);
+    found.ifPresent(this::remember);
     empty.add(name, found.orElse(AFTER_ALL));
     return found;
   }
@@ -100,7 +124,13 @@ public final class BufferedRecords {
   }
 
   Optional<Key> lower(Key name) {
-    Optional<Key> found = searchBackward(empty.skipBackward(name));
+    Key end = empty.skipBackward(name);
+    Key below = known.lower(end);
+    if (below != null && below.next().equals(end)) {
+      return Optional.of(below);
+    }
+    Optional<Key> found = end.equals(Key.EMPTY) ? Optional.empty() : searchBackward(end);
+    found.ifPresent(this::remember);
     empty.add(found.map(Key::next).orElse(Key.EMPTY), name);
     return found;
   }

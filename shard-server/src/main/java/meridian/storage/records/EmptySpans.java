@@ -40,14 +40,16 @@ final class EmptySpans {
     }
   }
 
-  void written(Key name) {
-    containing(name)
-        .ifPresent(
-            span -> {
-              ends.remove(span.getKey());
-              put(span.getKey(), name);
-              put(name.next(), span.getValue());
-            });
+  /// Returns whether the name was in a span.
+  boolean written(Key name) {
+    Optional<Map.Entry<Key, Key>> split = containing(name);
+    split.ifPresent(
+        span -> {
+          ends.remove(span.getKey());
+          put(span.getKey(), name);
+          put(name.next(), span.getValue());
+        });
+    return split.isPresent();
   }
 
   private void put(Key start, Key end) {

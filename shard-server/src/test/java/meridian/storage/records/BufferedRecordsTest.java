@@ -54,6 +54,25 @@ class BufferedRecordsTest {
   }
 
   @Test
+  void aRepeatedSearchReadsNothing() {
+    RecordStore store = new MemoryRecordDisk(new WireRecordFormat()).open();
+    var records = new BufferedRecords(store);
+    RecordTable table = records.table(SHARD, 'b');
+    table.put(5, new byte[1]);
+    store.commit(records.drain());
+    records.drain();
+    List<Key> names = table.names();
+    // A deletion by another writer shows whether the store is searched again.
+    var other = new BufferedRecords(store);
+    other.table(SHARD, 'b').delete(5);
+    store.commit(other.drain());
+
+    assertEquals(List.of(RecordTable.name(5)), names);
+    assertEquals(names, table.names());
+    assertEquals(Optional.of(RecordTable.name(5)), table.last());
+  }
+
+  @Test
   void aSearchPassesDeletedRecordsOnlyOnce() {
     RecordStore store = new MemoryRecordDisk(new WireRecordFormat()).open();
     var records = new BufferedRecords(store);

@@ -1,7 +1,9 @@
 package meridian.federation.validate;
 
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import meridian.federation.entry.TxnFormats;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -21,6 +23,7 @@ public final class ChainIndex {
   private static final int RECEIPT = 2;
   private static final Key FIRST_RECEIPT = Key.wrap(new byte[] {RECEIPT});
   private static final int ROWS_PER_STEP = 500;
+  private static final int NEWEST_MAX = 1_024;
 
   /// The index entry of a receipt or note.
   ///
@@ -46,11 +49,19 @@ public final class ChainIndex {
   }
 
   private final RecordTable table;
+
+  /// The names of all rows above `newestAbove`. Each vote looks for its own id, which is new and
+  /// therefore among the greatest, and this spares it a read of the disk.
+  private final NavigableSet<Key> newest = new TreeSet<>();
+
+  private Key newestAbove;
   private Optional<SettlementProgress> lastPass = Optional.empty();
   private Optional<Key> cursor = Optional.empty();
 
   public ChainIndex(BufferedRecords records, ShardId shard) {
     this.table = records.table(shard, 'I');
+    this.newestAbove =
+        table.last().filter(name -> name.compareTo(FIRST_RECEIPT) > 0).orElse(FIRST_RECEIPT);
   }
 
   public static Key receipt(TxnId txn) {
@@ -62,6 +73,9 @@ public final class ChainIndex {
   }
 
   public Optional<Row> get(Key name) {
+    if (name.compareTo(newestAbove) > 0 && !newest.contains(name)) {
+      return Optional.empty();
+    }
     return table.get(name).map(bytes -> Decoder.decode(bytes, Row::read));
   }
 
@@ -71,6 +85,9 @@ public final class ChainIndex {
 
   public void put(Row row) {
     table.put(row.name, Encoder.encode(row::write));
+    if (row.name.compareTo(newestAbove) > 0 && newest.add(row.name) && newest.size() > NEWEST_MAX) {
+      newestAbove = newest.removeFirst();
+    }
   }
 
   /// Deletes one batch of the cross-shard votes that no participant needs any more. A new pass over
