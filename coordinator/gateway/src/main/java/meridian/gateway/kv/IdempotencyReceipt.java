@@ -17,12 +17,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.GaveUpException;
+import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.Result;
 import meridian.client.Returned;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.ClusterEpoch;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LostReceipts;
@@ -109,7 +111,7 @@ record IdempotencyReceipt(
   ///
   /// @param type the default instance of the response
   WriteCallResult execute(Database db, Message type, Function<Transaction, Message> work) {
-    return lookUpInFederation(db, _ -> type).orElseGet(() -> execute(db, type, work, _ -> type));
+    return replayOrRun(db, _ -> type, () -> execute(db, type, work, _ -> type));
   }
 
   /// @param rest reads the fields of an earlier response that are stored outside its receipt
@@ -158,16 +160,34 @@ record IdempotencyReceipt(
     return resultOf(result.value(), type, result::commitTimestamp);
   }
 
-  /// Returns a federation's stored result for a request that is in doubt, and checks its epoch. A
-  /// single strict read needs no commit, and so works when the member has no quota left.
+  /// Returns a federation's stored result if the request is in doubt or finds no quota, and runs it
+  /// otherwise.
   ///
   /// @param rest turns the rows of [#valueRange] into the fields that are not in the receipt
-  Optional<WriteCallResult> lookUpInFederation(Database db, Function<List<Entry>, Message> rest) {
-    if (!isFederated || firstEpoch.isEmpty()) {
-      return Optional.empty();
+  WriteCallResult replayOrRun(
+      Database db, Function<List<Entry>, Message> rest, Supplier<WriteCallResult> run) {
+    if (isFederated && firstEpoch.isPresent()) {
+      return lookUp(db, rest).orElseGet(run);
     }
+    try {
+      return run.get();
+    } catch (MeridianException refused) {
+      if (!mayLackQuota(refused)) {
+        throw refused;
+      }
+      return lookUp(db, rest).orElseThrow(() -> refused);
+    }
+  }
+
+  private boolean mayLackQuota(MeridianException refused) {
+    return isFederated && refused.errorReason() == ErrorReason.RESOURCE_EXHAUSTED;
+  }
+
+  /// Returns the stored result, and checks the epoch. A single strict read needs no commit, and so
+  /// works when the member has no quota left.
+  private Optional<WriteCallResult> lookUp(Database db, Function<List<Entry>, Message> rest) {
     List<Entry> rows = db.scan(new KeyRange(key, valueRange().end())).list();
-    requireEpoch(db, firstEpoch.get());
+    firstEpoch.ifPresent(first -> requireEpoch(db, first));
     if (rows.isEmpty() || !rows.getFirst().key().equals(key)) {
       return Optional.empty();
     }
@@ -243,6 +263,11 @@ record IdempotencyReceipt(
     } catch (UnknownOutcomeException unknown) {
       throw unknownOutcome();
     } catch (PermanentException noEffect) {
+      return Optional.empty();
+    } catch (MeridianException refused) {
+      if (!mayLackQuota(refused)) {
+        throw refused;
+      }
       return Optional.empty();
     }
   }

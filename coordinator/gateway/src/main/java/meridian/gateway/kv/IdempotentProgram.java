@@ -36,7 +36,7 @@ record IdempotentProgram(
     if (!receipt.isFederated()) {
       return receipt.execute(db, TYPE, tx -> runIn(tx, source.get()));
     }
-    return receipt.lookUpInFederation(db, this::responseOf).orElseGet(this::runFederated);
+    return receipt.replayOrRun(db, this::responseOf, this::runFederated);
   }
 
   private WriteCallResult runFederated() {
