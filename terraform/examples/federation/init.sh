@@ -30,7 +30,7 @@ done
 cluster: trade
 shards: {spread: 2}
 federation:
-  rules: 2
+  rules: 3
   members:
 $(grep -h '{name:' "${entries[@]}")
 nodes:

@@ -62,10 +62,10 @@ class FederationRulesTest {
     new FederationPlan(4, 1, List.of("local"), Optional.empty(), false, List.of()).create(folder);
     Path cluster = folder.resolve("cluster.yaml");
     String upgraded = Files.readString(cluster);
-    Files.writeString(cluster, upgraded.replace("rules: 2", "rules: 1"));
+    Files.writeString(cluster, upgraded.replace("rules: 3", "rules: 1"));
     var newFederation =
         assertThrows(StoreUnusable.class, () -> new DevFederation(folder, crashes::add));
-    contains("A new federation requires `rules: 2`", newFederation.toString());
+    contains("A new federation requires `rules: 3`", newFederation.toString());
     createStores(cluster);
     try (var started = new DevFederation(folder, crashes::add)) {
       federation = started;
@@ -85,7 +85,7 @@ class FederationRulesTest {
         String everything = "write: \\[[^]]*]";
         enact(
             upgraded
-                .replace("rules: 2", "rules: 2\n  max-transaction-size: 1MiB")
+                .replace("rules: 3", "rules: 3\n  max-transaction-size: 1MiB")
                 .replaceFirst(everything, "tables: [%s]".formatted(number(tables, "table,account")))
                 .replaceFirst(
                     everything,
@@ -117,7 +117,7 @@ class FederationRulesTest {
     try (var started = new DevFederation(folder, crashes::add)) {
       federation = started;
       assertEquals(Optional.empty(), federation.awaitReady());
-      enact(file.replace("rules: 2", "rules: 2\n  quota: 4KiB"), 1);
+      enact(file.replace("rules: 3", "rules: 3\n  quota: 4KiB"), 1);
       try (Database first = federation.connect(FIRST, Options.defaults().withTimeout(PATIENCE))) {
         first.put(Key.utf8("a"), Value.wrap(new byte[5_000]));
         var refusal =

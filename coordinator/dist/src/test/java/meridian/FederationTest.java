@@ -146,7 +146,7 @@ class FederationTest {
         """
         cluster: trade
         shards: {split: [balance/org2]}
-        federation: {rules: 2, members: %s, procedures: [{file: pay.txt, write: [balance/]}, {file: submit.txt, write: [job]}]}
+        federation: {rules: 3, members: %s, procedures: [{file: pay.txt, write: [balance/]}, {file: submit.txt, write: [job]}]}
         nodes: %s
         """
             .formatted(members, nodes));

@@ -72,7 +72,7 @@ class FederatedApplicationsTest {
     Files.writeString(
         clusterFile(),
         Files.readString(clusterFile())
-            .replace("  rules: 2\n", "  rules: 2\n  quota: 512KiB\n")
+            .replace("  rules: 3\n", "  rules: 3\n  quota: 512KiB\n")
             .replaceAll("(\\{name: .*write: )\\[[^]]*]", "$1[own/, sql]"));
     try (var started = new DevFederation(folder, crashes::add)) {
       federation = started;
@@ -135,6 +135,9 @@ class FederatedApplicationsTest {
     JsonObject last =
         JsonObject.of("key", "own/large", "value", "x".repeat(512 * 1024), "requestId", "h");
     String epoch = third.post("put", last).getString("epoch");
+    contains("\"replayed\":true", third.post("put", last));
+    contains("\"left\":\"-30\"", third.post("call", payment("org3", 30, "a")));
+    contains("used its quota", third.post("call", payment("org3", 30, "new")));
     contains("\"replayed\":true", third.post("put", last.put("firstEpoch", epoch)));
     contains(
         "\"left\":\"-30\"", third.post("call", payment("org3", 30, "a").put("firstEpoch", epoch)));

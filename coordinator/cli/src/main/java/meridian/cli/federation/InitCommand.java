@@ -110,7 +110,7 @@ final class InitCommand extends FederationSubcommand {
             writable.isEmpty() ? List.of(member + "/") : writable),
         files.nodeEntry(server, FederatedDataDirectory.create(data).publicKey(), port));
     note(
-        "Share these lines and %s with the other members. A new federation's cluster file needs `rules: 2`. Then run:%n  meridian server --cluster FILE --node %d --data %s --tls %s"
+        "Share these lines and %s with the other members. A new federation's cluster file needs `rules: 3`. Then run:%n  meridian server --cluster FILE --node %d --data %s --tls %s"
             .formatted(files.authorityFile(), node, data, files.serverTls(server.id())));
     return ExitCode.OK;
   }

@@ -196,7 +196,7 @@ public final class FederationRoutes {
     view.quotas().forEach(quota -> quota.warning().ifPresent(warnings::add));
     if (!view.configuration().schedulesLocks()) {
       warnings.add(
-          "one member's locks can stop the others' transactions: once all servers are upgraded, approve a cluster file with `rules: 2`");
+          "one member's locks can stop the others' transactions: once all servers are upgraded, approve a cluster file with `rules: 3`");
     }
     node.rules()
         .forEach(

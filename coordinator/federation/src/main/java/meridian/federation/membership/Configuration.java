@@ -50,7 +50,7 @@ public record Configuration(
   /// until its members agree on later ones.
   public static final int RULES_FIRST = 1;
 
-  public static final int RULES_LATEST = 2;
+  public static final int RULES_LATEST = 3;
 
   private static final int SHARDS_MAX = 4_096;
 
@@ -221,6 +221,16 @@ public record Configuration(
   /// Whether the shards count each member's bytes, and can be pruned (rules J10, T32).
   public boolean managesSpace() {
     return rulesVersion > RULES_FIRST;
+  }
+
+  /// Whether a decision may cite a commit proof that its block has already stated (rule Z10).
+  public boolean citesProofs() {
+    return rulesVersion >= 3;
+  }
+
+  /// Whether a member without reserve may still consent to pruning, at intervals (rule J11).
+  public boolean prunesWithoutReserve() {
+    return rulesVersion > 2;
   }
 
   public Configuration withQuotas(Quotas agreed) {

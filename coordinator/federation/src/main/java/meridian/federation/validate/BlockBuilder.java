@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.federation.block.BlockContents;
+import meridian.federation.entry.BlockProofs;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.SignedRequest;
@@ -20,11 +21,13 @@ public final class BlockBuilder {
 
   private final SpeculativeState tip;
   private final List<Value> leaves = new ArrayList<>();
+  private final BlockProofs proofs;
   private int entries;
   private long bytes;
 
   BlockBuilder(SpeculativeState tip, Timestamp time, boolean opensView) {
     this.tip = tip;
+    this.proofs = new BlockProofs(tip.configuration());
     tip.begin(time, opensView);
   }
 
@@ -42,7 +45,7 @@ public final class BlockBuilder {
   /// Adds a submission that is admitted and ready.
   public Entry add(Submission submission) {
     var entry = new Entry(submission, VerdictRules.of(submission, tip));
-    add(entry, entry.encode());
+    add(entry, proofs.encode(entry));
     return entry;
   }
 

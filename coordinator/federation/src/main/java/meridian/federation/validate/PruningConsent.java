@@ -10,6 +10,7 @@ import meridian.federation.membership.Committee;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 
 /// Which blocks the members have agreed to delete. A quorum must name the same height, so honest
 /// members have checked it, and keep exports (rule T32).
@@ -19,10 +20,20 @@ import meridian.model.NodeId;
 public record PruningConsent(long firstHeight, SortedMap<NodeId, Request.Prune> latest) {
   static final PruningConsent NONE = new PruningConsent(1, Collections.emptySortedMap());
 
+  private static final long GAP_MILLIS = 60_000;
+
   boolean accepts(NodeId server, Request.Prune request) {
     Request.Prune previous = latest.get(server);
     return request.below() > firstHeight
         && (previous == null || request.issued().isAfter(previous.issued()));
+  }
+
+  /// Whether a request is recent, and was issued well after the server's previous one. This limits
+  /// the requests that no quota limits (rule J11).
+  boolean isSpaced(NodeId server, Request.Prune request, Timestamp time) {
+    Request.Prune previous = latest.get(server);
+    return request.issued().isAfter(time.minusMillis(GAP_MILLIS))
+        && (previous == null || request.issued().isAfter(previous.issued().plusMillis(GAP_MILLIS)));
   }
 
   PruningConsent with(NodeId server, Request.Prune request, Committee committee) {

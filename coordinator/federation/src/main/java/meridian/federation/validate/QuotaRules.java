@@ -67,10 +67,14 @@ public record QuotaRules(
   private boolean allows(NodeId server, Request request) {
     return switch (request) {
       case Request.Vote _, Request.Note _ -> !isExhausted(server);
-      case Request.Cancel _, Request.Prune _ ->
-          bytesLeft(configuration.memberOf(server)) > -RESERVE_BYTES;
+      case Request.Cancel _ -> hasReserve(server);
+      case Request.Prune _ -> hasReserve(server) || configuration.prunesWithoutReserve();
       case Request.Retain _ -> true;
     };
+  }
+
+  boolean hasReserve(NodeId server) {
+    return bytesLeft(configuration.memberOf(server)) > -RESERVE_BYTES;
   }
 
   /// Whether a server's member has used its quota.

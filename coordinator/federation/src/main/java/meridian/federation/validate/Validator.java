@@ -6,6 +6,7 @@ import meridian.entry.Decision;
 import meridian.entry.LogEntry;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
+import meridian.federation.entry.BlockProofs;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.SignedRequest;
@@ -75,11 +76,12 @@ public final class Validator {
     try {
       BlockBuilder rebuilt =
           new BlockBuilder(tip, block.header().time(), block.header().opensView());
+      var proofs = new BlockProofs(tip.configuration());
       for (Value leaf : block.entries()) {
         if (!Receipt.isReceipt(leaf)) {
           CodecSupport.require(
               tip.opensView() || !rebuilt.isFull(), "it exceeds the limits of a block");
-          rebuilt.add(checked(Entry.decode(leaf), latest), leaf);
+          rebuilt.add(checked(proofs.decode(leaf), latest), leaf);
         }
       }
       boolean isSame = rebuilt.finish().equals(block.contents());

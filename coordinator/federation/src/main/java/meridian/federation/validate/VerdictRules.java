@@ -59,7 +59,11 @@ final class VerdictRules {
           tip.tail().locks().hasProgram(request.txn()) ? Eligibility.NOT_YET : Eligibility.READY;
       case Request.OfTxn _ -> Eligibility.OBSOLETE;
       case Request.Note note -> readyIf(!tip.isIndexed(ChainIndex.note(note.hash())));
-      case Request.Prune prune -> readyIf(tip.pruning().accepts(signed.server(), prune));
+      case Request.Prune prune ->
+          readyIf(
+              tip.pruning().accepts(signed.server(), prune)
+                  && (tip.quotas().hasReserve(signed.server())
+                      || tip.pruning().isSpaced(signed.server(), prune, tip.time())));
       case Request.Retain retain ->
           readyIf(tip.retention().accepts(signed.server(), retain, tip.time()));
     };

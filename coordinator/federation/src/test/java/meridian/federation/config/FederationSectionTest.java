@@ -83,7 +83,7 @@ class FederationSectionTest {
     assertEquals(1, FederatedConfig.of(read(cluster(), "")).first().rulesVersion());
     String later = cluster().replace("archive: whole", "rules: 2");
     assertEquals(2, FederatedConfig.of(read(later, "")).first().rulesVersion());
-    refuses(cluster().replace("archive: whole", "rules: 3"), "", "expected 1 to 2");
+    refuses(cluster().replace("archive: whole", "rules: 4"), "", "expected 1 to 3");
   }
 
   @Test

@@ -8,7 +8,9 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import meridian.coordinate.routing.CoordinatorLimits;
+import meridian.federation.block.Block;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
@@ -24,11 +26,13 @@ import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.ClockStamp;
+import meridian.node.Envelope;
 import meridian.node.Input;
 import meridian.simulate.kernel.Observer;
 import meridian.simulate.kernel.SimClock;
@@ -49,7 +53,13 @@ final class PutLoad implements SignatureScheme, Observer {
   }
 
   record Counts(
-      long puts, long blocks, long signatures, long verifications, long syncs, long meanMicros) {}
+      long puts,
+      long blocks,
+      long signatures,
+      long verifications,
+      long syncs,
+      long messages,
+      long meanMicros) {}
 
   /// Between Oregon, Iowa, Belgium and Taiwan.
   private static final int[][] ROUND_TRIP_MILLIS = {
@@ -65,12 +75,15 @@ final class PutLoad implements SignatureScheme, Observer {
   private final Map<NodeId, FederatedNode> nodes = new TreeMap<>();
   private final Map<Long, Long> startedMicros = new TreeMap<>();
   private final SplittableRandom random = new SplittableRandom(1);
+  private final Map<ShardId, Long> heightsBefore = new TreeMap<>();
+  private boolean spansShards;
   private int shardsInUse;
   private long lastId;
   private long puts;
   private long signatures;
   private long verifications;
   private long syncs;
+  private long messages;
   private long latencyMicros;
 
   PutLoad(int rules, Distance distance, int shards) {
@@ -143,6 +156,12 @@ final class PutLoad implements SignatureScheme, Observer {
         .boot();
   }
 
+  /// Makes each put a transaction with a key in each of two shards.
+  PutLoad acrossTwoShards() {
+    spansShards = true;
+    return this;
+  }
+
   /// Starts clients that write to the first `shards` shards.
   PutLoad start(int clients, int shards) {
     shardsInUse = shards;
@@ -153,32 +172,50 @@ final class PutLoad implements SignatureScheme, Observer {
   /// Counts for `millis`, after half as long a warm-up.
   Counts measure(long millis) {
     world.runUntil(world.nowMicros() + 500 * millis);
-    puts = signatures = verifications = syncs = latencyMicros = 0;
-    long blocksBefore = blocks();
+    puts = signatures = verifications = syncs = messages = latencyMicros = 0;
+    replicas().forEach(one -> heightsBefore.put(one.state().shard(), one.appliedHeight()));
     world.runUntil(world.nowMicros() + 1_000 * millis);
     return new Counts(
         puts,
-        blocks() - blocksBefore,
+        measuredBlocks().size(),
         signatures,
         verifications,
         syncs,
+        messages,
         latencyMicros / Math.max(1, puts));
   }
 
-  private long blocks() {
-    return nodes.values().iterator().next().replicas().stream()
-        .mapToLong(FederatedReplica::appliedHeight)
-        .sum();
+  /// Returns the blocks that the first server has applied during the last measurement.
+  List<Block> measuredBlocks() {
+    return replicas().stream()
+        .flatMap(
+            replica ->
+                LongStream.rangeClosed(
+                        heightsBefore.getOrDefault(replica.state().shard(), 0L) + 1,
+                        replica.appliedHeight())
+                    .mapToObj(height -> replica.committed(height).orElseThrow().block()))
+        .toList();
+  }
+
+  private List<FederatedReplica> replicas() {
+    return List.copyOf(nodes.values().iterator().next().replicas());
   }
 
   private void put(NodeId server) {
     long id = ++lastId;
     startedMicros.put(id, world.nowMicros());
     var txn = new TxnId(Timestamp.ofMicros(SimClock.EPOCH_MICROS + world.nowMicros()), 1, id, 0);
-    Key key = Key.utf8(Character.toString('a' + random.nextInt(shardsInUse)) + "/" + id);
-    var commit =
-        new ClientMessage.Commit(
-            id, txn, List.of(), List.of(new Write.Put(key, VALUE)), Timestamp.ZERO, 10_000_000);
+    int first = random.nextInt(shardsInUse);
+    IntStream shards =
+        spansShards
+            ? IntStream.of(first, (first + random.nextInt(1, shardsInUse)) % shardsInUse).sorted()
+            : IntStream.of(first);
+    List<Write> writes =
+        shards
+            .mapToObj(shard -> Key.utf8(Character.toString('a' + shard) + "/" + id))
+            .<Write>map(key -> new Write.Put(key, VALUE))
+            .toList();
+    var commit = new ClientMessage.Commit(id, txn, List.of(), writes, Timestamp.ZERO, 10_000_000);
     world.machine(server).arrive(new Input.Deliver(CLIENT, ClockStamp.NONE, commit));
   }
 
@@ -190,6 +227,8 @@ final class PutLoad implements SignatureScheme, Observer {
       puts++;
       latencyMicros += world.nowMicros() - Objects.requireNonNull(startedMicros.remove(reply.id()));
       world.after(CLIENT_ROUND_TRIP_MICROS, () -> put(from));
+    } else if (message instanceof Envelope) {
+      messages++;
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import meridian.entry.Decision;
 import meridian.federation.entry.Approval;
 import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.ConfigurationProposals;
@@ -28,6 +29,7 @@ import meridian.ledger.format.Hash;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
@@ -100,6 +102,37 @@ class QuotaRulesTest {
     assertTrue(rules.allows(approval) && rules.allows(cancel));
     rules.charge(cancel, QuotaRules.RESERVE_BYTES);
     assertFalse(rules.allows(approval) || rules.allows(cancel));
+  }
+
+  /// Returns a chain in which member 1 has spent its quota and its reserve.
+  private static TestChain withoutReserve(int rules) {
+    var spent = new TestChain(LIMITED.withRules(rules), S1);
+    for (Validator validator : List.of(spent.leader, spent.follower)) {
+      validator.applied().usage().charge(1, QUOTA + QuotaRules.RESERVE_BYTES, spent.time);
+      validator.rewind();
+    }
+    return spent;
+  }
+
+  private static SignedRequest consent(Timestamp issued) {
+    return signed(1, S1, new Request.Prune(issued, 2));
+  }
+
+  @Test
+  void aMemberWithoutReserveConsentsToPruningOnceAMinute() {
+    TestChain spent = withoutReserve(3);
+    spent.assertRejected(consent(spent.time.minusMillis(61_000)));
+    spent.commit(consent(spent.time));
+    spent.after(59_000);
+    spent.assertRejected(consent(spent.time));
+    spent.after(2_000);
+    spent.commit(consent(spent.time));
+  }
+
+  @Test
+  void underEarlierRulesAConsentNeedsTheReserve() {
+    TestChain spent = withoutReserve(2);
+    spent.assertRejected(consent(spent.time));
   }
 
   @Test

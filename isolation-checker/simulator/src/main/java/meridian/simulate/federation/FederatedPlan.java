@@ -76,8 +76,11 @@ record FederatedPlan(
       boolean isFaulty = faulty.contains(new NodeId(number));
       members.add(member(number, !isFaulty && chance.percent(8) ? 2 : 1, hasFastPath, isFaulty));
     }
-    // Some runs start with the released rules, and upgrade with their first approved change.
-    int rules = seed % 7 == 0 ? Configuration.RULES_FIRST : Configuration.RULES_LATEST;
+    // Some runs start with earlier rules, and upgrade with their first approved change.
+    int rules =
+        Math.floorMod(seed, 7) < 2
+            ? Configuration.RULES_FIRST + Math.floorMod(seed, 7)
+            : Configuration.RULES_LATEST;
     long far = chance.pick(List.of(1_000L, 5_000L, 20_000L, 40_000L, 100_000L));
     return new FederatedPlan(
         seed,
