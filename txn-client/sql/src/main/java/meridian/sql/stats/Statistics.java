@@ -2,14 +2,18 @@ package meridian.sql.stats;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.RangeScan;
@@ -19,6 +23,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
+import meridian.model.Value;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableKeys;
@@ -113,6 +118,26 @@ public final class Statistics {
     } catch (MeridianException unavailable) {
       return remember(table, cached(table)); // the statement reports any error that concerns it
     }
+  }
+
+  /// Returns the number of rows of those tables that have been counted, in at most one request.
+  public Map<Long, Long> countedRows(List<TableKeys> tables) {
+    List<TableKeys> able = tables.stream().filter(Statistics::canHave).toList();
+    Map<Key, Value> notes =
+        kv.getAll(able.stream().map(Statistics::note).toList(), ReadOptions.NEAREST);
+    var rows = new HashMap<Long, Long>();
+    for (TableKeys keys : able) {
+      Stream.concat(
+              Optional.ofNullable(notes.get(note(keys))).flatMap(TableStatistics::decode).stream(),
+              Optional.ofNullable(cache.tables.get(keys.table()))
+                  .filter(known -> kv.now().isBefore(known.until()))
+                  .map(Cached::statistics)
+                  .stream())
+          .filter(TableStatistics::isComplete)
+          .max(Comparator.comparing(TableStatistics::at))
+          .ifPresent(latest -> rows.put(keys.table(), latest.rows()));
+    }
+    return rows;
   }
 
   private TableStatistics ofFirstPage(TableKeys keys) {

@@ -244,9 +244,47 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     }
     String name = in.name();
     in.after("AUTHORIZATION", in::label);
-    in.refuse("CREATE", "create the schema first, and then its objects");
+    var elements = new ArrayList<SchemaStatement>();
+    while (in.take("CREATE")) {
+      int at = in.offset();
+      if (ifNotExists) {
+        throw new SqlError("0A000", "CREATE SCHEMA IF NOT EXISTS cannot include schema elements")
+            .at(at);
+      }
+      if (in.is("SCHEMA") || !(statement() instanceof SchemaStatement element)) {
+        throw notAnElement(at);
+      }
+      List<String> target =
+          switch (element) {
+            case SchemaStatement.CreateSequence sequence -> sequence.name();
+            case SchemaStatement.CreateTable table -> table.name();
+            case SchemaStatement.CreateView view -> view.name();
+            case SchemaStatement.CreateIndex index -> index.table();
+            case SchemaStatement.CreateTrigger trigger -> trigger.table();
+            default -> throw notAnElement(at);
+          };
+      if (target.size() > 1 && !target.get(target.size() - 2).equals(name)) {
+        String other = target.get(target.size() - 2);
+        throw other.equals("pg_temp")
+            ? new SqlError("42P16", "cannot create temporary relation in non-temporary schema")
+                .at(at)
+            : new SqlError(
+                    "42P15",
+                    "CREATE specifies a schema (%s) different from the one being created (%s)"
+                        .formatted(other, name))
+                .at(at);
+      }
+      elements.add(element);
+    }
     in.refuse("GRANT", "create the schema first, and then its objects");
-    return new SchemaStatement.CreateSchema(name, ifNotExists);
+    return new SchemaStatement.CreateSchema(name, ifNotExists, List.copyOf(elements));
+  }
+
+  private static SqlError notAnElement(int at) {
+    return new SqlError(
+            "42601",
+            "CREATE SCHEMA can include only sequences, tables, views, indexes and triggers")
+        .at(at);
   }
 
   private Statement extension() {

@@ -109,7 +109,8 @@ public sealed interface SchemaStatement extends Statement {
       implements SchemaStatement {}
 
   /// CREATE SCHEMA.
-  record CreateSchema(String name, boolean ifNotExists) implements SchemaStatement {}
+  record CreateSchema(String name, boolean ifNotExists, List<SchemaStatement> elements)
+      implements SchemaStatement {}
 
   /// CREATE EXTENSION.
   record CreateExtension(String name, boolean ifNotExists, Optional<String> schema)

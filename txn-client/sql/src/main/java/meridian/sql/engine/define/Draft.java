@@ -148,6 +148,11 @@ final class Draft {
     return catalog.description(table(table));
   }
 
+  /// Puts a schema at the front of the search path for the rest of the statement.
+  void prefer(String schema) {
+    catalog = catalog.preferring(schema);
+  }
+
   void set(Catalog stored) {
     catalog = catalog.with(stored);
   }

@@ -1,5 +1,7 @@
 package meridian.sql.engine.define;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
@@ -16,9 +18,43 @@ record Namespaces(Draft draft) {
   private static final Set<String> EXTENSIONS =
       Set.of("btree_gin", "btree_gist", "uuid-ossp", "pgcrypto");
 
+  /// PostgreSQL creates the elements of a schema in this order.
+  private static final List<Class<?>> ELEMENT_ORDER =
+      List.of(
+          SchemaStatement.CreateSequence.class,
+          SchemaStatement.CreateTable.class,
+          SchemaStatement.CreateView.class,
+          SchemaStatement.CreateIndex.class,
+          SchemaStatement.CreateTrigger.class);
+
   void create(SchemaStatement.CreateSchema statement) {
     if (isFree(statement.name(), statement.ifNotExists())) {
       draft.put(new Definition.Schema(draft.nextNumber(), statement.name()));
+    }
+    draft.prefer(statement.name());
+    statement.elements().stream()
+        .sorted(Comparator.comparingInt(one -> ELEMENT_ORDER.indexOf(one.getClass())))
+        .forEach(element -> add(element, statement.name()));
+  }
+
+  private void add(SchemaStatement element, String schema) {
+    switch (element) {
+      case SchemaStatement.CreateIndex index -> requireIn(schema, index.table());
+      case SchemaStatement.CreateTrigger trigger -> requireIn(schema, trigger.table());
+      default -> {}
+    }
+    SchemaChange.apply(element, draft);
+    if (draft.placingColumn.isPresent() || draft.leavesPartitions) {
+      throw SqlError.unsupported(
+          "tablespace_column or ONLY within CREATE SCHEMA",
+          "create the schema first, and then its objects");
+    }
+  }
+
+  private void requireIn(String schema, List<String> name) {
+    if (draft.names().relation(List.of(schema, name.getLast())).isEmpty()) {
+      throw SqlState.UNDEFINED_TABLE.error(
+          "relation \"%s.%s\" does not exist", schema, name.getLast());
     }
   }
 

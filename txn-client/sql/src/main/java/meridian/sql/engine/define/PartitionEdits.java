@@ -113,6 +113,13 @@ record PartitionEdits(Draft draft) {
     if (draft.tree().family(table).contains(parent)) {
       throw SqlState.DUPLICATE_TABLE.error("circular inheritance not allowed");
     }
+    for (var key : parent.constraints(ConstraintDefinition.ForeignKey.class)) {
+      if (key.parent() == table.number()) {
+        throw SqlState.FEATURE_NOT_SUPPORTED.error(
+            "cannot attach table \"%s\" as a partition because it is referenced by foreign key \"%s\"",
+            table.name(), Names.of(key));
+      }
+    }
     if (table.visibleColumns().size() != parent.visibleColumns().size()
         || !parent.visibleColumns().stream()
             .allMatch(

@@ -90,7 +90,7 @@ public record SchemaChange(
     return new Completion(draft).change(command((SchemaStatement) statement));
   }
 
-  private static void apply(SchemaStatement statement, Draft draft) {
+  static void apply(SchemaStatement statement, Draft draft) {
     switch (statement) {
       case CreateTable create -> new Tables(draft).create(create);
       case CreateFromQuery create -> new Tables(draft).create(create);

@@ -28,6 +28,7 @@ import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.RecordValue;
+import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.SystemObjects.Kind;
 import meridian.sql.engine.types.SystemObjects.Text;
@@ -64,10 +65,9 @@ final class CatalogFunctions {
         .stable();
     rows.function("acldefault", CHAR, OID)
         .computes(ACL_ITEM.array(), CatalogFunctions::defaultPrivileges);
-    // The data lies on the servers, in files that all tables share.
-    rows.function("pg_table_size pg_indexes_size pg_relation_size pg_total_relation_size", REGCLASS)
-        .returns(INT8, _ -> null)
-        .volatility(Overload.Volatility.VOLATILE);
+    declareSize(rows, "pg_table_size pg_relation_size", SessionServices.Stored.RELATION);
+    declareSize(rows, "pg_indexes_size", SessionServices.Stored.INDEXES);
+    declareSize(rows, "pg_total_relation_size", SessionServices.Stored.BOTH);
     rows.function("pg_get_keywords")
         .returnsSet(KeywordList.ROW, _ -> KeywordList.read().iterator())
         .stable();
@@ -315,5 +315,14 @@ final class CatalogFunctions {
         return (halves + Long.signum(halves)) / 2 + " " + unit;
       }
     }
+  }
+
+  private static void declareSize(Rows rows, String names, SessionServices.Stored part) {
+    rows.function(names, REGCLASS)
+        .computes(
+            INT8,
+            call ->
+                SessionServices.of(call.context()).size(call.get(0, REGCLASS), part).orElse(null))
+        .volatility(Overload.Volatility.VOLATILE);
   }
 }

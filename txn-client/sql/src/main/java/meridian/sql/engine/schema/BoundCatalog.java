@@ -57,6 +57,11 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
     return new BoundCatalog(names.with(other), provider);
   }
 
+  /// Returns the same catalog with a schema at the front of the search path.
+  public BoundCatalog preferring(String schema) {
+    return new BoundCatalog(names.preferring(schema), provider);
+  }
+
   public Catalog stored() {
     return names.stored();
   }

@@ -59,6 +59,11 @@ public final class Names {
     return new Names(other, searchPath, isOwnDatabase);
   }
 
+  Names preferring(String schema) {
+    return new Names(
+        stored, Stream.concat(Stream.of(schema), searchPath.stream()).toList(), isOwnDatabase);
+  }
+
   private void add(Definition definition) {
     switch (definition) {
       case ViewDefinition view when MaterializedViews.owner(stored, view).isPresent() -> {}

@@ -3,8 +3,12 @@ package meridian.sql.engine.session;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.client.MeridianException;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
@@ -12,6 +16,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.StoredSetting;
 import meridian.sql.catalog.TableDefinition;
@@ -164,6 +169,77 @@ final class Services implements SessionServices {
         .filter(one -> one instanceof TableDefinition && Oids.of(one) == oid)
         .map(
             one -> ((TableDefinition) one).columns().stream().map(ColumnDefinition::name).toList());
+  }
+
+  @Override
+  public Optional<Long> size(int oid, Stored part) {
+    return Oids.owner(context.catalog().stored(), oid)
+        .filter(one -> !Temporary.has(one.number()))
+        .flatMap(
+            one ->
+                one instanceof TableDefinition table
+                    ? ifPermitted(() -> size(table, oid - Oids.of(table), part))
+                    : Optional.of(0L));
+  }
+
+  /// @param offset 0 for the table, and otherwise the position of an index, from 1
+  private long size(TableDefinition table, int offset, Stored part) {
+    Stream<Integer> others =
+        table.indexes().stream()
+            .map(IndexDefinition::number)
+            .filter(number -> number != IndexDefinition.ROWS);
+    Stream<Integer> numbers;
+    if (offset > 0) {
+      numbers =
+          others.filter(
+              number ->
+                  part != Stored.INDEXES
+                      && offset == 1 + table.indexes().indexOf(table.index(number).orElseThrow()));
+    } else {
+      numbers =
+          switch (part) {
+            case RELATION -> Stream.of(IndexDefinition.ROWS);
+            case INDEXES -> others;
+            case BOTH -> Stream.concat(Stream.of(IndexDefinition.ROWS), others);
+          };
+    }
+    return numbers
+        .flatMap(number -> table.keys().entries(number).stream())
+        .mapToLong(environment.kv::estimateSize)
+        .sum();
+  }
+
+  @Override
+  public Map<Integer, Long> countedRows() {
+    Catalog catalog = context.catalog().stored();
+    List<TableDefinition> tables =
+        catalog.all(TableDefinition.class).stream()
+            .filter(table -> !table.isPartitioned())
+            .toList();
+    return ifPermitted(() -> countedRows(tables))
+        .orElseGet(
+            () ->
+                countedRows(
+                    tables.stream().filter(rights(context.user(), catalog)::mayRead).toList()));
+  }
+
+  private Map<Integer, Long> countedRows(List<TableDefinition> tables) {
+    Map<Long, Long> rows =
+        environment.statistics.countedRows(tables.stream().map(TableDefinition::keys).toList());
+    return tables.stream()
+        .filter(table -> rows.containsKey(table.number()))
+        .collect(Collectors.toMap(Oids::of, table -> rows.get(table.number())));
+  }
+
+  private static <T> Optional<T> ifPermitted(Supplier<T> read) {
+    try {
+      return Optional.of(read.get());
+    } catch (MeridianException failed) {
+      if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
   }
 
   private UserRights rights(String user, Catalog catalog) {

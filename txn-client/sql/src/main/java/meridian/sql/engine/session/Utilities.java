@@ -12,11 +12,14 @@ import meridian.client.MeridianException;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.define.SessionCatalog;
+import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.table.KeyValueTable;
-import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Control;
@@ -136,14 +139,13 @@ final class Utilities {
   }
 
   private static StatementResult setConstraints(Control.SetConstraints written, Running running) {
-    List<String> names = written.names().stream().map(List::getLast).toList();
-    for (String name : names) {
+    var names = new ArrayList<String>();
+    for (List<String> qualified : written.names()) {
       running.state.catalog.require(Extent.WHOLE);
+      String name = qualified.getLast();
       List<ConstraintDefinition> found =
-          running.catalog().stored().all(TableDefinition.class).stream()
-              .flatMap(table -> table.constraints().stream())
-              .filter(one -> TableDescription.shownName(one.name()).equals(name))
-              .toList();
+          constraints(qualified, ((SessionCatalog) running.catalog()).bound().names());
+      found.forEach(one -> names.add(Names.of(one)));
       if (found.isEmpty()) {
         throw SqlState.UNDEFINED_OBJECT.error("constraint \"%s\" does not exist", name);
       }
@@ -172,5 +174,33 @@ final class Utilities {
       }
     }
     return tables;
+  }
+
+  /// Returns the constraints of a name in the first schema that has any, and their copies in
+  /// partitions.
+  private static List<ConstraintDefinition> constraints(List<String> name, Names names) {
+    var tree = new PartitionTree(names.stored());
+    var found = new ArrayList<ConstraintDefinition>();
+    List<String> schemas =
+        name.size() > 1
+            ? List.of(Temporary.resolved(name.get(name.size() - 2)))
+            : Stream.concat(Stream.of(Temporary.SCHEMA), names.currentSchemas().stream()).toList();
+    for (String schema : schemas) {
+      for (TableDefinition table : names.stored().all(TableDefinition.class)) {
+        for (ConstraintDefinition one : table.constraints()) {
+          if (Names.of(one).equals(name.getLast()) && names.of(table).schema().equals(schema)) {
+            found.add(one);
+            tree.family(table).stream()
+                .skip(1)
+                .forEach(
+                    partition -> PartitionTree.copyOf(table, one, partition).ifPresent(found::add));
+          }
+        }
+      }
+      if (!found.isEmpty()) {
+        break;
+      }
+    }
+    return found;
   }
 }

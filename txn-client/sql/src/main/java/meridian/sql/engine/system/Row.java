@@ -49,6 +49,14 @@ final class Row {
     return this;
   }
 
+  /// Returns a copy in which a column is NULL.
+  Row without(String column) {
+    var copy = new Row(relation.name());
+    System.arraycopy(values, 0, copy.values, 0, values.length);
+    copy.values[relation.position(column)] = null;
+    return copy;
+  }
+
   SystemRelation relation() {
     return relation;
   }

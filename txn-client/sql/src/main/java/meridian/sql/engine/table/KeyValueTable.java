@@ -309,6 +309,9 @@ public final class KeyValueTable implements ChangeableTable {
     if (description.definition().contents() == TableDefinition.Contents.UNPOPULATED) {
       return OptionalLong.empty(); // A read reports the error.
     }
+    if (description.definition().isPartitioned()) {
+      return OptionalLong.empty();
+    }
     var owner = (StorageContext) context;
     Storage storage = owner.storage();
     storage.footprint().queriedTables.add(number());

@@ -57,6 +57,20 @@ public interface SessionServices {
   /// Returns the names of a relation's columns, if it is one of the user's tables.
   Optional<List<String>> columns(int oid);
 
+  /// What a size includes.
+  enum Stored {
+    RELATION,
+    INDEXES,
+    BOTH
+  }
+
+  /// Estimates the committed bytes of a relation, unless it is temporary or the user may not read
+  /// it.
+  Optional<Long> size(int oid, Stored part);
+
+  /// Returns by oid the number of rows that the statistics give for tables that the user may read.
+  Map<Integer, Long> countedRows();
+
   static SessionServices of(Context context) {
     return SessionFacts.of(context).services();
   }

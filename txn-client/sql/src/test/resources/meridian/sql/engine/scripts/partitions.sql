@@ -109,3 +109,34 @@ SELECT count(*) FROM ref
 DROP TABLE m
 DROP TABLE m CASCADE
 SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace
+CREATE SCHEMA e CREATE INDEX ON child (b) CREATE VIEW v AS SELECT a FROM child CREATE TABLE m (a int PRIMARY KEY) PARTITION BY RANGE (a) CREATE TABLE m1 PARTITION OF m DEFAULT PARTITION BY LIST (a) CREATE TABLE m11 PARTITION OF m1 FOR VALUES IN (1, 2) CREATE TABLE e.child (a int DEFAULT nextval('s') CONSTRAINT late REFERENCES m DEFERRABLE, b int) PARTITION BY LIST (b) CREATE TABLE child1 PARTITION OF child DEFAULT CREATE SEQUENCE s
+SELECT relname::text, relkind::text FROM pg_class WHERE relnamespace = 'e'::regnamespace
+INSERT INTO e.m VALUES (1), (2)
+INSERT INTO e.m VALUES (1)
+INSERT INTO e.child (b) VALUES (1), (2)
+INSERT INTO e.child (b) VALUES (3)
+SELECT * FROM e.v
+SELECT count(*) FROM e.m
+CREATE SCHEMA f CREATE TABLE e.t (a int)
+CREATE SCHEMA f CREATE INDEX ON m (n)
+CREATE SCHEMA f CREATE TEMP TABLE t (a int)
+CREATE SCHEMA f CREATE DOMAIN d AS int
+CREATE SCHEMA IF NOT EXISTS f CREATE TABLE t (a int)
+CREATE SCHEMA f CREATE TABLE t (a int CONSTRAINT late REFERENCES e.m) CREATE TABLE k (a int, UNIQUE (a) DEFERRABLE) PARTITION BY LIST (a) CREATE TABLE k1 PARTITION OF k DEFAULT
+SET CONSTRAINTS late DEFERRED
+BEGIN
+SET CONSTRAINTS e.late, f.k_a_key DEFERRED
+INSERT INTO e.child VALUES (9, 9)
+INSERT INTO f.k VALUES (1), (1)
+SET CONSTRAINTS f.late DEFERRED
+ROLLBACK
+CREATE TABLE f.target (a int PRIMARY KEY)
+CREATE TABLE f.source (a int REFERENCES f.target) PARTITION BY LIST (a)
+ALTER TABLE f.source ATTACH PARTITION f.target DEFAULT
+CREATE TABLE f.sized (a int PRIMARY KEY, b text UNIQUE)
+SELECT reltuples FROM pg_class WHERE oid = 'f.sized'::regclass
+INSERT INTO f.sized SELECT i, repeat(md5(i::text), 3) FROM generate_series(1, 1500) i
+ANALYZE f.sized
+SELECT reltuples FROM pg_class WHERE oid = 'f.sized'::regclass
+SELECT pg_table_size('f.sized') BETWEEN 100000 AND 400000, pg_relation_size('f.sized_b_key') BETWEEN 100000 AND 400000, pg_total_relation_size('f.sized') = pg_table_size('f.sized') + pg_indexes_size('f.sized'), pg_indexes_size('f.sized_b_key'), pg_table_size('e.v'), pg_table_size('e.m'), pg_table_size(4000000::regclass)
+DROP SCHEMA e, f CASCADE
