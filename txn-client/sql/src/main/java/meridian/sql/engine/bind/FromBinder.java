@@ -129,8 +129,9 @@ record FromBinder(Binder binder, Scope scope) {
             .table(name)
             .orElseThrow(
                 () ->
-                    SqlState.UNDEFINED_TABLE.error(
-                        "relation \"%s\" does not exist", String.join(".", name)));
+                    SqlState.UNDEFINED_TABLE
+                        .error("relation \"%s\" does not exist", String.join(".", name))
+                        .unknown(name.getLast()));
     List<Column> columns =
         table.columns().stream().map(one -> binder.newColumn(one.type(), one.modifier())).toList();
     Table.Index primary = table.indexes().getFirst();

@@ -123,7 +123,7 @@ record Selections(ScalarBinder scalars) {
   private SqlError undefined(String name, String shown) {
     return MISSING_SYSTEM_COLUMNS.contains(name) && scalars.scope().hasTable()
         ? SqlError.unsupported("the system column " + name, "identify a row by its primary key")
-        : SqlState.UNDEFINED_COLUMN.error("column %s does not exist", shown);
+        : SqlState.UNDEFINED_COLUMN.error("column %s does not exist", shown).unknown(name);
   }
 
   /// Returns the hidden column `tableoid`, which is NULL where an outer join has no row of the

@@ -59,6 +59,7 @@ record Target(
                 () ->
                     SqlState.UNDEFINED_TABLE
                         .error("relation \"%s\" does not exist", name)
+                        .unknown(written.name().getLast())
                         .at(written.at()));
     if (!(table instanceof ChangeableTable changeable)) {
       throw SqlError.unsupported("changing " + name, "change only tables").at(written.at());
@@ -148,6 +149,7 @@ record Target(
     if (position == fields.size()) {
       throw SqlState.UNDEFINED_COLUMN
           .error("column \"%s\" of relation \"%s\" does not exist", first, rowType().name())
+          .unknown(first)
           .at(column.at());
     }
 

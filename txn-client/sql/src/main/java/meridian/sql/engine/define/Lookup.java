@@ -138,8 +138,9 @@ record Lookup(Draft draft) {
         .relation(name)
         .orElseThrow(
             () ->
-                SqlState.UNDEFINED_TABLE.error(
-                    "relation \"%s\" does not exist", String.join(".", name)));
+                SqlState.UNDEFINED_TABLE
+                    .error("relation \"%s\" does not exist", String.join(".", name))
+                    .unknown(name.getLast()));
   }
 
   Names.Entry relation(List<String> name, Kind kind) {
@@ -256,8 +257,10 @@ record Lookup(Draft draft) {
             () ->
                 Naming.isSystemColumn(name)
                     ? SqlError.unsupported("the system column " + name, "name a column of your own")
-                    : SqlState.UNDEFINED_COLUMN.error(
-                        "column \"%s\" of relation \"%s\" does not exist", name, table.name()));
+                    : SqlState.UNDEFINED_COLUMN
+                        .error(
+                            "column \"%s\" of relation \"%s\" does not exist", name, table.name())
+                        .unknown(name));
   }
 
   static List<Integer> places(TableDefinition table, List<String> columns) {

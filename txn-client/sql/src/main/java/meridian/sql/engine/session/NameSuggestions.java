@@ -4,33 +4,25 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
 /// Adds a "did you mean" hint to errors about an unknown table or column.
 final class NameSuggestions {
-  private static final Pattern UNKNOWN =
-      Pattern.compile("(relation|table|column) \"?(?:[^\". ]+\\.)?([^\" ]+)\"? .*does not exist");
-
   private NameSuggestions() {}
 
   /// Returns the error with a suggested name, or unchanged if no known name is similar.
   static SqlError with(SqlError error, Catalog catalog) {
-    if (!error.state().matches("42P01|42703")) {
+    if (error.unknownName().isEmpty() || error.part(SqlError.Part.HINT).isPresent()) {
       return error;
     }
-    Matcher missing = UNKNOWN.matcher(String.valueOf(error.getMessage()));
-    if (!missing.matches() || error.part(SqlError.Part.HINT).isPresent()) {
-      return error;
-    }
-    String name = missing.group(2);
+    String name = error.unknownName().get();
     Stream<String> names =
-        !missing.group(1).equals("column")
+        error.state().equals(SqlState.UNDEFINED_TABLE.code())
             ? catalog.all(Definition.Named.class).stream().map(Definition.Named::name)
             : catalog.all(TableDefinition.class).stream()
                 .flatMap(table -> table.columns().stream().map(column -> column.name()));

@@ -18,7 +18,8 @@ final class Relations {
         .relation(name)
         .orElseThrow(
             () ->
-                SqlState.UNDEFINED_TABLE.error(
-                    "relation \"%s\" does not exist", String.join(".", name)));
+                SqlState.UNDEFINED_TABLE
+                    .error("relation \"%s\" does not exist", String.join(".", name))
+                    .unknown(name.getLast()));
   }
 }
