@@ -22,6 +22,7 @@ import meridian.state.RangeMaxima;
 import meridian.state.ShardState;
 import meridian.state.SortedWrites;
 import meridian.state.StagedRows;
+import meridian.storage.CorruptRecord;
 
 /// The stages at the end of a leader's log, and the keys that they lock (rule L43). A stage's keys
 /// are in the store, in unapplied blocks, and in the block that it is about to log.
@@ -182,6 +183,23 @@ public final class StageLocks {
         .filter(block -> Write.anyIn(writes, block.span))
         .flatMap(block -> conflict(List.of(), writes, block::locked).stream())
         .findFirst();
+  }
+
+  /// Returns the first attempt of another transaction whose uncommitted stage has locked a key. A
+  /// damaged row counts as no lock, since the answer is only advice (rule L10).
+  public Optional<TxnId> ownerOf(Key key, TxnId asker) {
+    if (logged.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return logged.all().stream()
+          .filter(stage -> stage.committed().isEmpty() && !stage.owner().isSameTransaction(asker))
+          .filter(stage -> locksOf(stage).locked(KeyRange.point(key), true).isPresent())
+          .map(stage -> stage.owner().firstAttempt())
+          .findFirst();
+    } catch (CorruptRecord damaged) {
+      return Optional.empty();
+    }
   }
 
   /// Returns a key of a block that conflicts with the logged blocks of another stage.

@@ -28,6 +28,11 @@ final class PendingClaim {
   /// When the claim began to wait for its current key.
   long queuedMicros;
 
+  /// Whether a stage has that key, and whether the claim has given up waiting for stages.
+  boolean awaitsStage;
+
+  boolean passesStages;
+
   long reportedMicros;
   List<TxnId> reportedBlockers = List.of();
 

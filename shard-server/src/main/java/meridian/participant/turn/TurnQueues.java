@@ -39,6 +39,16 @@ public final class TurnQueues {
   private static final long BLOCKER_BYTES = 64;
   private static final long REVIEW_MICROS = 20_000;
 
+  /// How long a claimant with other locks waits for a stage. It may be in a deadlock with the
+  /// stage's transaction, which no chain of blockers would show (rule L59).
+  private static final long STAGE_MICROS = 5_000_000;
+
+  /// Tells which large transaction has locked a key.
+  public interface Stages {
+    /// Returns the first attempt of the transaction whose stage has a key, unless it is `asker`.
+    Optional<TxnId> ownerOf(Key key, TxnId asker);
+  }
+
   /// A read whose claim has been decided.
   public record Ready(ParticipantMessage.ReadRequest request, NodeId from, Turns.Answer answer) {}
 
@@ -54,6 +64,8 @@ public final class TurnQueues {
     }
   }
 
+  private final Stages stages;
+
   /// The claimants, in the order in which their leases expire.
   private final SequencedMap<TxnId, Claimant> claimants = new LinkedHashMap<>();
 
@@ -64,6 +76,10 @@ public final class TurnQueues {
   private long nowMicros;
   private long reviewedMicros;
   private OptionalLong restorationEndMicros = OptionalLong.empty();
+
+  public TurnQueues(Stages stages) {
+    this.stages = stages;
+  }
 
   /// Suspends grants, because another leader may have granted turns on this leader's keys.
   public void awaitRestoration(Now now) {
@@ -213,6 +229,10 @@ public final class TurnQueues {
   }
 
   private void review(Claimant waiter, PendingClaim pending, Effects out) {
+    if (pending.awaitsStage) {
+      reviewStage(waiter, pending, out);
+      return;
+    }
     Turn turn = turns.get(pending.nextKey());
     if (turn == null || restorationEndMicros.isPresent()) {
       report(pending, List.of(), false, out);
@@ -236,6 +256,24 @@ public final class TurnQueues {
     } else {
       takeOver(pending.nextKey(), turn, waiter);
       proceed(waiter);
+    }
+  }
+
+  /// Ends a wait for a stage if the stage has ended, or the waiter must not wait any longer. One
+  /// that passes the stage gets its turn, but cannot commit a write of the key (rule L59).
+  private void reviewStage(Claimant waiter, PendingClaim pending, Effects out) {
+    Optional<TxnId> owner = stages.ownerOf(pending.nextKey(), waiter.txn);
+    long blockedMicros = nowMicros - pending.queuedMicros;
+    long patienceMicros = pending.claim.terms().patienceMicros();
+    boolean isTired = patienceMicros > 0 && blockedMicros >= patienceMicros;
+    boolean mayDeadlock = pending.claim.holdsTurns() || !waiter.held.isEmpty();
+    if (owner.isPresent() && isTired && waiter.isFirm) {
+      giveUp(waiter);
+    } else if (owner.isEmpty() || isTired || (mayDeadlock && blockedMicros >= STAGE_MICROS)) {
+      pending.passesStages = owner.isPresent();
+      proceed(waiter);
+    } else {
+      report(pending, List.of(owner.get()), mayDeadlock, out);
     }
   }
 
@@ -271,8 +309,18 @@ public final class TurnQueues {
       return;
     }
     PendingClaim pending = claimant.pending.orElseThrow();
+    pending.awaitsStage = false;
     while (!pending.isComplete()) {
       Key key = pending.nextKey();
+      if (isStaged(key, claimant, pending)) {
+        if (pending.claim.terms().waits()) {
+          pending.awaitsStage = true;
+          pending.queuedMicros = nowMicros;
+          return;
+        }
+        pending.busy.add(key);
+        continue;
+      }
       Turn turn = turns.get(key);
       if (turn != null
           && mayTakeOverAtOnce(claimant, turn.holder)
@@ -291,6 +339,12 @@ public final class TurnQueues {
       }
     }
     answer(claimant, pending);
+  }
+
+  private boolean isStaged(Key key, Claimant claimant, PendingClaim pending) {
+    return !pending.passesStages
+        && !claimant.held.contains(key)
+        && stages.ownerOf(key, claimant.txn).isPresent();
   }
 
   private void takeOver(Key key, Turn turn, Claimant waiter) {

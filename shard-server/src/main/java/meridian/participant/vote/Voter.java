@@ -72,7 +72,7 @@ public final class Voter {
   private final LockTable waiting = new LockTable();
 
   private final KeyReservations reservations;
-  private final TurnQueues turns = new TurnQueues();
+  private final TurnQueues turns;
   private final BulkWriteThrottle bulkWrites;
   private final IncrementalValidations validations;
 
@@ -104,6 +104,7 @@ public final class Voter {
     this.reservations = new KeyReservations(settings.waitersMax());
     this.tail = new LogTail(shardState, !electorate.isEmpty());
     this.writer = new GroupWriter(group, tail);
+    this.turns = new TurnQueues(tail.stages()::ownerOf);
     this.validations = new IncrementalValidations(tail);
     for (long slot = shardState.slot() + 1; slot <= group.log().slotLast(); slot++) {
       group.log().get(slot).unbatched().forEach(tail::appended);

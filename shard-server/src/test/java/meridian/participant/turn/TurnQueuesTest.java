@@ -24,7 +24,7 @@ class TurnQueuesTest {
   private static final Key KEY = Key.utf8("k");
   private static final Now START = new Now(0, 0);
 
-  private final TurnQueues queues = new TurnQueues();
+  private final TurnQueues queues = new TurnQueues((_, _) -> Optional.empty());
 
   private static TxnId txn(int number) {
     return new TxnId(Timestamp.ZERO, 1, number, 0);
