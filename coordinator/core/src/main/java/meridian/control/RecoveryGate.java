@@ -1,5 +1,8 @@
 package meridian.control;
 
+import meridian.model.KeyRange;
+import meridian.model.Observed;
+import meridian.model.ShardId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
@@ -88,7 +91,19 @@ public final class RecoveryGate implements RequestAuthorizer {
         && bypassesSqlFence.test(commit)) {
       return Optional.of(UNFENCED_CATALOG);
     }
+    if (request instanceof ClientMessage.ToStage block
+        && mayHaveLostSqlKeys(map.get())
+        && block.asCommit().map(RecoveryGate::withRead).filter(bypassesSqlFence).isPresent()) {
+      return Optional.of(UNFENCED_CATALOG);
+    }
     return rights.refusal(client, request);
+  }
+
+  /// The reads of a block's transaction are in other blocks, so it must count as one that has read.
+  private static ClientMessage.Commit withRead(ClientMessage.Commit block) {
+    var any = new ClientMessage.ShardRead(ShardId.DIRECTORY, 0, new Observed(KeyRange.NONE, 0));
+    return new ClientMessage.Commit(
+        block.id(), block.txn(), List.of(any), block.writes(), block.after(), 0);
   }
 
   /// A rebuilt directory may have forgotten such a loss.

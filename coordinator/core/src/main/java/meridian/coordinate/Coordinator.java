@@ -1,5 +1,7 @@
 package meridian.coordinate;
 
+import meridian.model.ErrorReason;
+import meridian.coordinate.commit.StageRelay;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -79,6 +81,7 @@ public final class Coordinator implements Node {
   private final ProgramHandler programs;
   private final ReadHandler fetches;
   private final TurnRouter turns;
+  private final StageRelay stages;
   private final Watches watches;
   private final LoadReporter load;
   private final CrossingMeter crossings;
@@ -118,6 +121,7 @@ public final class Coordinator implements Node {
     this.crossings = new CrossingMeter(router);
     this.turns = new TurnRouter(router, !isFederated);
     this.keeper = new SnapshotKeepAlive(router);
+    this.stages = new StageRelay(hlc, router, limits, this::epochMark);
     this.search = new DirectorySearch(self, router);
     this.clockQuorum = new ClockQuorum(self, router, search);
     this.rule = rule;
@@ -220,7 +224,7 @@ public final class Coordinator implements Node {
 
   /// Returns the number of transactions, programs and reads in flight.
   public int inFlight() {
-    return batcher.waitingCount() + commits.inFlight() + programs.inFlight() + fetches.inFlight();
+    return batcher.waitingCount() + commits.inFlight() + programs.inFlight() + fetches.inFlight() + stages.inFlight();
   }
 
   /// Whether no client awaits a reply and no shard awaits a decision.
@@ -327,6 +331,7 @@ public final class Coordinator implements Node {
       }
       case Input.Tick tick -> {
         commits.tick(now, out);
+        stages.tick(now, out);
         programs.tick(now, out);
         contention.tick(now);
         shedder.tick(now);
@@ -431,6 +436,7 @@ public final class Coordinator implements Node {
     String author = authorOf(request, client);
     Optional<Complaint> refusal =
         gate.refusal(client, request)
+            .or(() -> refusalOfStages(request, client))
             .or(() -> refusalInFederation(request))
             .or(() -> unreachable.refusal(request, client));
     if (refusal.isPresent()) {
@@ -486,6 +492,7 @@ public final class Coordinator implements Node {
           commits.on(m, client, now, out);
         }
       }
+      case ClientMessage.OfStages m -> stages.on(m, client, now, out);
       case ClientMessage.Poll m -> watches.on(m, client, now, out);
       case ClientMessage.KeepSnapshot m -> keeper.on(m, now, out);
       case ClientMessage.OfDirectory m ->
@@ -502,6 +509,24 @@ public final class Coordinator implements Node {
     boolean mayWrite =
         request instanceof ClientMessage.Commit || request instanceof ClientMessage.Execute;
     return mayWrite && isInUse.test(Feature.LEDGER) ? gate.author(client) : "";
+  }
+
+  /// Refuses stages to shards that cannot have them. A client asks only once a coordinator has
+  /// reported the cluster version, which this one may still have to learn.
+  private Optional<Complaint> refusalOfStages(ClientMessage.Request request, NodeId client) {
+    if (!(request instanceof ClientMessage.OfStages
+        || (request instanceof ClientMessage.Commit commit && commit.isStaged()))) {
+      return Optional.empty();
+    }
+    if (isFederated || client.equals(NodeId.DIRECTORY_CLIENT)) {
+      return Optional.of(Complaint.overLimit("a transaction must fit into one commit here: split it"));
+    }
+    return isInUse.test(Feature.NEWEST_VERSION)
+        ? Optional.empty()
+        : Optional.of(
+            new Complaint(
+                ErrorReason.UNAVAILABLE,
+                "large transactions need a finished upgrade: run `meridian admin upgrade finish`"));
   }
 
   /// Refuses a request that a federation's shards cannot apply.
@@ -571,7 +596,7 @@ public final class Coordinator implements Node {
       case CoordinatorMessage.ReadTooOld m -> fetches.on(m, from, now, out);
       case CoordinatorMessage.ChangesReply m -> watches.on(m, from, now, out);
       case CoordinatorMessage.ChangesRefused m -> watches.on(m, from, now, out);
-      case CoordinatorMessage.FromStage m -> {}
+      case CoordinatorMessage.FromStage m -> stages.on(m, from, out);
       case CoordinatorMessage.MapReply m -> router.learn(m.map());
     }
   }

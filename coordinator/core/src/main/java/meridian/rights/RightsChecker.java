@@ -1,5 +1,6 @@
 package meridian.rights;
 
+import meridian.model.StageRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,12 @@ public final class RightsChecker {
       case ClientMessage.Commit m ->
           complaint(user, Right.READ, m.reads(), read -> read.observed().range())
               .or(() -> complaintAboutWrites(user, m.writes()));
+      case ClientMessage.Locate m ->
+          complaint(user, m.isWrite() ? Right.WRITE : Right.READ, m.ranges(), keys -> keys);
+      case ClientMessage.ToStage(_, _, _, StageRequest.Read read, _) ->
+          complaint(user, Right.READ, read.ranges(), StageRequest.Range::keys);
+      // Like a transaction's id, that of a stage is known only to its client.
+      case ClientMessage.ToStage m -> m.asCommit().flatMap(block -> refusal(user, block));
       case ClientMessage.Execute m -> complaint(user, m.call().footprint());
       // Transaction ids are unguessable, so a caller that has one began the transaction or was
       // given its id.
@@ -150,7 +157,7 @@ public final class RightsChecker {
       User user, Right right, Collection<T> asked, Function<T, KeyRange> keysOf) {
     for (T each : asked) {
       KeyRange keys = keysOf.apply(each);
-      if (!user.may(right, keys) && !user.owns(keys)) {
+      if (!KeyRange.NONE.equals(keys) && !user.may(right, keys) && !user.owns(keys)) {
         return Optional.of(denial(user, right, keys));
       }
     }
@@ -180,7 +187,8 @@ public final class RightsChecker {
     if (writes instanceof WriteBlock block && user.may(Right.WRITE, block.span())) {
       return Optional.empty();
     }
-    return complaint(user, Right.WRITE, writes, Write::keys)
+    // A receipt's span may include other keys than those of its blocks, which have been checked.
+    return complaint(user, Right.WRITE, writes, write -> write instanceof Write.Staged ? KeyRange.NONE : write.keys())
         .or(() -> LeaseRights.complaint(user, writes).flatMap(RightsChecker::denied));
   }
 }

@@ -1,5 +1,7 @@
 package meridian.coordinate;
 
+import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -158,7 +160,11 @@ final class VirtualCluster {
   }
 
   Client connect(NodeId server) {
-    var client = new Client(server);
+    return connect(server, SessionConfig.of(1).bufferKeysMax());
+  }
+
+  Client connect(NodeId server, int bufferKeys) {
+    var client = new Client(server, bufferKeys);
     clients.put(client.id, client);
     return client;
   }
@@ -240,7 +246,7 @@ final class VirtualCluster {
     if (client != null) {
       after(
           100,
-          () -> client.step(session -> session.onReply(0, (ClientMessage.Reply) input.message())));
+          () -> client.step(session -> session.onReply(0, client.replies.apply((ClientMessage.Reply) input.message()))));
     } else if (servers.containsKey(to)) {
       after(to.equals(input.from()) ? 10 : ONE_WAY_MICROS, () -> turn(to, input));
     }
@@ -249,12 +255,28 @@ final class VirtualCluster {
   /// A client colocated with a server. Closing it simulates a crash.
   final class Client implements SessionHost {
     private final NodeId id = new NodeId(80_000 + numbers++);
-    private final Session session =
-        new Session(SessionConfig.of(1), id.number(), new Random(id.number()));
+    private final Session session;
     private final NodeId server;
+    private Predicate<ClientMessage.Request> isDropped = _ -> false;
+    private UnaryOperator<ClientMessage.Request> requests = UnaryOperator.identity();
+    private UnaryOperator<ClientMessage.Reply> replies = UnaryOperator.identity();
 
-    private Client(NodeId server) {
+    private Client(NodeId server, int bufferKeys) {
       this.server = server;
+      this.session =
+          new Session(SessionConfig.of(1).withBufferKeys(bufferKeys), id.number(), new Random(id.number()));
+    }
+
+    void dropRequests(Predicate<ClientMessage.Request> selected) {
+      isDropped = selected;
+    }
+
+    void editRequests(UnaryOperator<ClientMessage.Request> edit) {
+      requests = edit;
+    }
+
+    void editReplies(UnaryOperator<ClientMessage.Reply> edit) {
+      replies = edit;
     }
 
     Database database() {
@@ -267,9 +289,10 @@ final class VirtualCluster {
       action.accept(session);
       for (SessionOutput output : session.takeOutputs()) {
         switch (output) {
+          case SessionOutput.Send send when isDropped.test(send.request()) -> {}
           case SessionOutput.Send send ->
               after(
-                  100, () -> turn(server, new Input.Deliver(id, ClockStamp.NONE, send.request())));
+                  100, () -> turn(server, new Input.Deliver(id, ClockStamp.NONE, requests.apply(send.request()))));
           case SessionOutput.Open _ -> after(100, () -> step(any -> any.onUp(0)));
         }
       }

@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import meridian.simulate.workload.LargeTransactionWorkload;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -39,6 +40,7 @@ public final class Swarm {
           Map.entry(9L, LockWorkload.NAME),
           Map.entry(7L, SimWatcher.WORKLOAD),
           Map.entry(13L, RangeDeletionWorkload.NAME),
+          Map.entry(16L, LargeTransactionWorkload.NAME),
           Map.entry(17L, BookingWorkload.NAME),
           Map.entry(19L, ChurnWorkload.NAME),
           Map.entry(11L, LedgerChecks.WORKLOAD));

@@ -54,7 +54,7 @@ public final class LearnerReads {
         }
         yield Optional.empty();
       }
-      case ClientMessage.Commit _, ClientMessage.Execute _, ClientMessage.KeepTurns _ ->
+      case ClientMessage.Commit _, ClientMessage.Execute _, ClientMessage.KeepTurns _, ClientMessage.OfStages _ ->
           Optional.of(
               refuse(
                   request,

@@ -24,6 +24,7 @@ public final class World {
     }
   }
 
+  private final long seed;
   private final SeededRandom chance;
   private final Trace trace;
   private final SimNetwork network;
@@ -35,6 +36,7 @@ public final class World {
   private long sequence;
 
   public World(long seed, SimCodec wire, SimNetwork.Delays delays, Trace trace) {
+    this.seed = seed;
     this.chance = new SeededRandom(seed);
     this.trace = trace;
     this.network = new SimNetwork(this, wire, delays);
@@ -43,6 +45,10 @@ public final class World {
   /// Returns an independent random generator for one purpose.
   public SeededRandom chance(String purpose) {
     return chance.split(purpose);
+  }
+
+  public long seed() {
+    return seed;
   }
 
   /// The true time, in microseconds since the run began. No process knows it.

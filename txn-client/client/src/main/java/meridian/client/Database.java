@@ -315,9 +315,10 @@ public final class Database implements AutoCloseable {
     return new ChangeFeeds(driver, micros(options.timeout()));
   }
 
-  /// Begins a transaction that the caller must commit or roll back within one minute.
+  /// Begins a transaction that the caller must commit or roll back within one hour, and without a
+  /// pause of more than one minute.
   public OpenTransaction begin() {
-    return begin(Duration.ofMillis(Limits.TXN_MILLIS_MAX));
+    return begin(Duration.ofMillis(Limits.TXN_LIFETIME_MILLIS_MAX));
   }
 
   /// Begins a transaction that the caller must commit or roll back. The connection's timeout
@@ -327,7 +328,7 @@ public final class Database implements AutoCloseable {
   /// that was acknowledged before it began. What it has read is thus right even if it is rolled
   /// back.
   ///
-  /// @param timeout the timeout for the whole transaction, at most one minute
+  /// @param timeout the timeout for the whole transaction, at most one hour
   public OpenTransaction begin(Duration timeout) {
     TxnOptions once = once(timeout).at(options.isolation());
     return runner(options.isolation().validatesReads() ? once.readingAsOf(Moment.CURRENT) : once)
@@ -352,7 +353,7 @@ public final class Database implements AutoCloseable {
   /// Begins a transaction that reads from a single snapshot. If the transaction writes, its commit
   /// validates that the data it read is unchanged.
   ///
-  /// @param timeout the timeout for the whole transaction, at most one minute
+  /// @param timeout the timeout for the whole transaction, at most one hour
   /// @param how snapshot read options, such as [ReadOptions#SESSION], [ReadOptions#stale] or
   ///   [ReadOptions#at]
   public OpenTransaction begin(Duration timeout, ReadOptions how) {
@@ -368,6 +369,10 @@ public final class Database implements AutoCloseable {
   ///
   /// @throws RetriableException if a read is outdated, or no answer arrives in time
   public void validateReads(ReadTransaction of) {
+    if (of.growth().isStaged()) {
+      of.growth().validateStaged();
+      return;
+    }
     new Runner(driver, memory, within(options.timeout()).atMost(1), Optional.empty())
         .start()
         .run(

@@ -1,10 +1,12 @@
 package meridian.client;
 
+import java.util.function.Supplier;
 import java.util.Optional;
 import meridian.txn.Attempt;
 
 /// A transaction that the caller explicitly commits or rolls back. It is not retried: after a
-/// conflict, begin a new one. Closing an uncommitted transaction rolls it back.
+/// conflict, begin a new one. Closing an uncommitted transaction rolls it back, and so
+/// does a minute without an operation.
 ///
 /// At the serializable levels it reads one snapshot with every commit that was acknowledged before
 /// it began, so its results are right without a commit. A read that cannot keep that promise throws
@@ -43,6 +45,16 @@ public final class OpenTransaction extends Transaction implements AutoCloseable 
       runner.finish();
     } catch (PermanentException asWanted) {
       // Expected: a rollback is reported as a cancellation.
+    }
+  }
+
+  /// Internal: runs work that does not count as idle time, even if it makes no request.
+  public <T> T whileBusy(Supplier<T> work) {
+    driver().runEvenIfClosed(_ -> attempt().setMayIdle(false));
+    try {
+      return work.get();
+    } finally {
+      driver().runEvenIfClosed(_ -> attempt().setMayIdle(true));
     }
   }
 

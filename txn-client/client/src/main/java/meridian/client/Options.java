@@ -9,7 +9,8 @@ import meridian.tls.TlsFiles;
 
 /// Connection settings, and the defaults for calls on the connection.
 ///
-/// @param timeout the timeout for a transaction, including all attempts; at most one minute
+/// @param timeout the timeout for a transaction, including all attempts; at most one hour. A
+///   transaction beyond 10 MiB or 100,000 keys has this timeout for each operation
 /// @param attemptsMax the maximum number of times that a transaction body runs
 /// @param connectTimeout how long `connect` waits for a coordinator to respond
 /// @param region the client's region, if known; coordinators use it for statistics

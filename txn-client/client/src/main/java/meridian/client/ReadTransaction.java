@@ -56,7 +56,7 @@ public abstract sealed class ReadTransaction permits Transaction {
 
   /// Returns the value of a key with its commit timestamp, or empty if the key is absent.
   public Optional<Entry> getEntry(Key key) {
-    Optional<Entry> entry = driver.await(then -> attempt.get(key, then));
+    Optional<Entry> entry = withRoom(then -> attempt.get(key, then));
     recordRead(key, entry);
     return entry;
   }
@@ -78,7 +78,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are
   /// read in a single round of requests.
   public Map<Key, Value> getAll(List<Key> keys) {
-    return values(keys, driver.await(then -> attempt.getAll(keys, then)));
+    return values(keys, withRoom(then -> attempt.getAll(keys, then)));
   }
 
   /// Records the reads of keys, and returns the values that exist.
@@ -135,7 +135,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// recorder it reads whole rows, because a checker must know them.
   public Stretch stretch(Reading.Range range) {
     if (!isRecorded() || range.projection() == Projection.Plain.SIZES) {
-      return driver.await(then -> attempt.stretch(range, then));
+      return withRoom(then -> attempt.stretch(range, then));
     }
     Page page = firstPage(range.keys(), range.limit(), range.reverse());
     List<Reading.Row> rows = driver.query(_ -> Loops.map(page.rows(), this::rowOf));
@@ -182,6 +182,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// Internal: prefetches ranges for [#known], in a single round of requests where limits allow.
   /// Used by higher layers, such as SQL, that can predict their reads.
   public void readAhead(List<Wanted> ranges) {
+    makeRoom();
     var requests = new ArrayList<Consumer<Consumer<CallbackResult<Boolean>>>>();
     for (int from = 0; from < ranges.size(); from += Limits.PAGE_ROWS_MAX) {
       List<Scan> scans =
@@ -208,6 +209,11 @@ public abstract sealed class ReadTransaction permits Transaction {
     return driver.query(session -> attempt.buffer().own(range, reverse));
   }
 
+  /// Internal: controls what happens when this transaction outgrows its buffer.
+  public Growth growth() {
+    return new Growth(driver, attempt.overflow());
+  }
+
   /// Internal: begins an SQL statement.
   public StatementScope beginStatement() {
     return new StatementScope(driver, driver.query(session -> attempt.beginStatement()), journal);
@@ -229,7 +235,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// @param limit the maximum number of rows, or 0 for as many as the response has
   Page firstPage(KeyRange range, int limit, boolean reverse) {
     Scan scan = start(range, limit, reverse);
-    List<Entry> rows = driver.await(then -> attempt.step(scan, then));
+    List<Entry> rows = withRoom(then -> attempt.step(scan, then));
     recordScan(range, scan.left(), reverse, rows);
     return new Page(rows, scan.left());
   }
@@ -241,6 +247,15 @@ public abstract sealed class ReadTransaction permits Transaction {
   Optional<Key> sample(KeyRange range) {
     firstPage(range, 1, false);
     return driver.query(session -> attempt.lastShardEnd());
+  }
+
+  /// Runs an operation once the transaction's buffer has room, and waits for its result.
+  <T> T withRoom(Consumer<Consumer<CallbackResult<T>>> operation) {
+    return driver.await(then -> attempt.overflow().whenRoom(() -> operation.accept(then), then));
+  }
+
+  void makeRoom() {
+    this.<Boolean>withRoom(then -> then.accept(new CallbackResult.Ok<>(true)));
   }
 
   void record(Op op) {
@@ -299,7 +314,7 @@ public abstract sealed class ReadTransaction permits Transaction {
 
   List<Entry> rows(KeyRange range, int limit, boolean reverse) {
     Scan scan = start(range, limit, reverse);
-    List<Entry> rows = driver.await(then -> attempt.rows(scan, then));
+    List<Entry> rows = withRoom(then -> attempt.rows(scan, then));
     recordScan(range, scan.left(), reverse, rows);
     return rows;
   }
@@ -313,7 +328,7 @@ public abstract sealed class ReadTransaction permits Transaction {
 
       @Override
       public List<Entry> get() {
-        List<Entry> page = driver.await(then -> attempt.page(scan, then));
+        List<Entry> page = withRoom(then -> attempt.page(scan, then));
         recordScan(unrecorded, scan.left(), reverse, page);
         unrecorded = scan.left();
         return page;

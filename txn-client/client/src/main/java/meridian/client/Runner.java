@@ -74,6 +74,7 @@ final class Runner implements TxnBody {
   /// Queues an attempt for the calling thread. Called by the session.
   @Override
   public void run(Attempt attempt) {
+    attempt.overflow().allow();
     steps.post(new Step.Run(attempt));
   }
 
@@ -143,6 +144,7 @@ final class Runner implements TxnBody {
       switch (take()) {
         case Step.Run(Attempt attempt) -> {
           journal = lease.map(session -> session.begin(options, attempt.isOnLearner()));
+          driver.runEvenIfClosed(_ -> attempt.setMayIdle(true));
           return new OpenTransaction(driver, attempt, journal, this);
         }
         case Step.Ended ended -> recordAttempt(ended);

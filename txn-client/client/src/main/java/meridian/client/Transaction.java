@@ -1,5 +1,6 @@
 package meridian.client;
 
+import meridian.txn.Overflow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,10 @@ import meridian.txn.LockClaim;
 /// never existed, but all results of that attempt are discarded, including any exception that it
 /// throws.
 ///
+/// A transaction may have any size. Beyond 10 MiB or 100,000 keys, it sends its reads and writes to
+/// the cluster as it goes, and other transactions cannot write those keys until it ends. It may then
+/// last an hour, and the connection's timeout applies to each operation.
+///
 /// If inconsistent reads could make the body loop or allocate without bound, use
 /// [meridian.model.Isolation#SNAPSHOT], which performs all reads at one timestamp.
 public sealed class Transaction extends ReadTransaction permits OpenTransaction {
@@ -56,7 +61,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   public Map<Key, Value> getAllForUpdate(List<Key> keys) {
     keys.forEach(this::requireWritable);
     try {
-      return values(keys, driver().await(then -> attempt().getAllForUpdate(keys, then)));
+      return values(keys, withRoom(then -> attempt().getAllForUpdate(keys, then)));
     } catch (PermanentException interruptedOrInvalid) {
       driver().runEvenIfClosed(session -> attempt().stopWaiting());
       throw interruptedOrInvalid;
@@ -87,7 +92,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   /// Equivalent to [#put(Key,Value,Lease)] for a lease of this user that any connection renews.
   public void put(Key key, Value value, LeaseId lease) {
     requireWritable(key);
-    driver().<Boolean>await(then -> LeaseOperations.put(attempt(), key, value, lease, then));
+    this.<Boolean>withRoom(then -> LeaseOperations.put(attempt(), key, value, lease, then));
     recordPut(key, value);
     recordLifetime(key);
   }
@@ -121,10 +126,24 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
 
   void write(Key key, Value value, Lifetime lifetime) {
     requireWritable(key);
-    driver().runInSession(session -> attempt().put(key, value, lifetime));
+    change(() -> attempt().put(key, value, lifetime));
     recordPut(key, value);
     if (!lifetime.isNone()) {
       recordLifetime(key);
+    }
+  }
+
+  /// Buffers a write, and then waits until the buffer has room for more.
+  private void change(Runnable write) {
+    boolean isFull =
+        driver()
+            .query(
+                _ -> {
+                  write.run();
+                  return attempt().overflow().isFull();
+                });
+    if (isFull) {
+      makeRoom();
     }
   }
 
@@ -137,7 +156,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   /// Deletes a key if it exists.
   public void delete(Key key) {
     requireWritable(key);
-    driver().runInSession(session -> attempt().delete(key));
+    change(() -> attempt().delete(key));
     if (isRecorded()) {
       record(new Op.Write(text(key), Optional.empty()));
     }
@@ -156,7 +175,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
                 .flatMap(part -> scan(part).list().stream())
                 .toList()
             : List.of();
-    driver().runInSession(session -> attempt().deleteRange(range));
+    change(() -> attempt().deleteRange(range));
     recordedSingly.forEach(entry -> record(new Op.Write(text(entry.key()), Optional.empty())));
     if (recordsRanges()) {
       attempt().deletable(range).forEach(part -> record(new Op.DeleteRange(part)));
@@ -169,7 +188,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   ///   overflows
   public long add(Key key, long delta) {
     requireWritable(key);
-    recordRead(key, driver().await(then -> attempt().get(key, then)));
+    recordRead(key, withRoom(then -> attempt().get(key, then)));
     long sum = driver().<Long>await(then -> attempt().add(key, delta, then));
     record(new Op.Write(text(key), Optional.of(Long.toString(sum))));
     return sum;
@@ -189,13 +208,13 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
 
   /// Internal: returns a savepoint for [#undoTo]. Used by the SQL layer.
   public Mark mark() {
-    return new Mark(driver().query(session -> attempt().buffer().mark()), opsRecorded());
+    return new Mark(driver().query(session -> attempt().overflow().savepoint()), opsRecorded());
   }
 
   /// Internal: discards all writes made since a savepoint. Reads are retained and are still
   /// validated at commit.
   public void undoTo(Mark mark) {
-    driver().runInSession(session -> attempt().buffer().undoTo(mark.writes()));
+    driver().runInSession(session -> attempt().overflow().undoTo(mark.writes()));
     forgetWrites(mark.ops());
   }
 
@@ -206,15 +225,15 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
 
   /// Internal: a savepoint in a transaction's sequence of writes.
   public static final class Mark {
-    private final int writes;
+    private final Overflow.Savepoint writes;
     private final int ops;
 
-    private Mark(int writes, int ops) {
+    private Mark(Overflow.Savepoint writes, int ops) {
       this.writes = writes;
       this.ops = ops;
     }
 
-    private int writes() {
+    private Overflow.Savepoint writes() {
       return writes;
     }
 
@@ -223,10 +242,10 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     }
   }
 
-  /// Returns the approximate current size of the commit request, in bytes. See
-  /// [meridian.model.Limits] for the maximum.
+  /// Returns the approximate size of what this transaction has written, and of the keys that it has
+  /// read, in bytes. It grows while a large transaction runs, and so shows its progress.
   public long approximateSize() {
-    return attempt().buffer().approximateSizeBytes();
+    return attempt().buffer().approximateSizeBytes() + attempt().overflow().movedBytes();
   }
 
   /// Adds `delta` to a counter without reading it, so that concurrent increments do not conflict at
@@ -240,7 +259,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
       add(key, delta);
     } else {
       requireWritable(key);
-      driver().runInSession(session -> attempt().addBlind(key, delta));
+      change(() -> attempt().addBlind(key, delta));
     }
   }
 

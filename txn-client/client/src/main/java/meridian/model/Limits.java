@@ -11,21 +11,30 @@ public final class Limits {
   /// The maximum size of a value, in bytes.
   public static final int VALUE_BYTES_MAX = 1024 * 1024;
 
-  /// The maximum total size of the keys and values that a transaction writes, in bytes.
+  /// The maximum total size of the keys and values that one commit writes, in bytes. A larger
+  /// transaction needs stages.
   public static final int TXN_BYTES_MAX = 10 * 1024 * 1024;
 
-  /// The maximum total size of the keys and values that a transaction reads, in bytes. A
-  /// transaction retains everything that it reads so that its reads are repeatable.
+  /// The maximum total size of the keys and values that one read operation returns, and that a
+  /// transaction keeps of its earlier reads, in bytes.
   public static final int TXN_READ_BYTES_MAX = 64 * 1024 * 1024;
 
-  /// The maximum total number of keys and ranges that a transaction reads and writes.
+  /// The maximum total number of keys and ranges that one commit reads and writes.
   public static final int TXN_KEYS_MAX = 100_000;
 
   /// The maximum number of disjoint ranges that a transaction deletes.
   public static final int TXN_DELETED_RANGES_MAX = 100;
 
-  /// The maximum duration of a transaction, in milliseconds, regardless of its requested deadline.
+  /// The maximum duration of one read or commit, in milliseconds, regardless of its requested
+  /// deadline.
   public static final long TXN_MILLIS_MAX = 60_000;
+
+  /// The maximum duration of a whole transaction, in milliseconds.
+  public static final long TXN_LIFETIME_MILLIS_MAX = 3_600_000;
+
+  /// How long a transaction that its application ends by hand may go without an operation, in
+  /// milliseconds.
+  public static final long TXN_IDLE_MILLIS_MAX = 60_000;
 
   /// How far a timestamp supplied by a caller may be ahead of the clock, in milliseconds. The limit
   /// covers twice the longest network delay and twice the largest clock offset.

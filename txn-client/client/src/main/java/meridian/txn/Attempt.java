@@ -30,18 +30,19 @@ import meridian.model.Write;
 /// session. Operations throw [InvalidRequest] once the attempt has ended.
 public final class Attempt {
   private final TxnRetryLoop run;
-  private final Reading.Mode mode;
+  private Reading.Mode mode;
 
   /// The read timestamp, or zero for the latest versions. In mode NOW, the first reply sets it.
   private Timestamp at;
 
   /// Chooses and moves `at`, if the attempt must read a current snapshot.
-  private final Optional<CurrentSnapshot> current;
+  private Optional<CurrentSnapshot> current;
 
   /// The newest fencing token that was passed to [#readAfterLock].
   private Timestamp lockToken = Timestamp.ZERO;
 
   private final TxnBuffer buffer = new TxnBuffer();
+  private final Overflow overflow;
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn;
   private Optional<Long> snapshotEpochId = Optional.empty();
@@ -67,6 +68,11 @@ public final class Attempt {
 
   private boolean isOver;
 
+  /// The number of operations so far, and whether a pause between them means that it is abandoned.
+  private long operations;
+
+  private boolean mayIdle;
+
   /// An error that prevents the commit, even if the body has caught it.
   private Optional<RuntimeException> veto = Optional.empty();
 
@@ -90,6 +96,7 @@ public final class Attempt {
     this.at = at;
     this.isOnLearner = run.isOnLearner();
     this.current = run.current().map(terms -> new CurrentSnapshot(this, run, terms));
+    this.overflow = new Overflow(this, run);
   }
 
   /// Whether this attempt reads a learner's snapshot, which may be stale at any isolation level.
@@ -107,8 +114,8 @@ public final class Attempt {
     return snapshotEpochId;
   }
 
-  /// Returns the ID for the commit. It changes only if a coordinator rejects it because of clock
-  /// skew, before any shard has seen it.
+  /// Returns the ID for the commit. A large or long transaction gets a fresh one when it commits,
+  /// and so does one whose ID a coordinator rejects because of clock skew.
   public TxnId txn() {
     return txn;
   }
@@ -116,6 +123,52 @@ public final class Attempt {
   /// Returns the reads and writes so far.
   public TxnBuffer buffer() {
     return buffer;
+  }
+
+  public Overflow overflow() {
+    return overflow;
+  }
+
+  /// Sets whether the idle limit applies, as it does between the calls of an application that ends
+  /// the transaction by hand.
+  public void setMayIdle(boolean applies) {
+    mayIdle = applies;
+    operations++;
+  }
+
+  long operations() {
+    return operations;
+  }
+
+  boolean isBusy() {
+    return !mayIdle || isOver || !fetching.isEmpty() || overflow.isAwaited();
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  /// Returns the error for an operation after the attempt's end or abort.
+  RuntimeException whyUnusable() {
+    return isOver
+        ? new InvalidRequest(TOO_LATE)
+        : overflow.failure().map(StageCalls.Failure::error).orElseGet(() -> new AttemptAbortedException(doom.orElseThrow()));
+  }
+
+  /// Makes further reads go to the leaders, and returns whether the earlier ones read a snapshot.
+  boolean leaveSnapshot() {
+    boolean hadSnapshot = !readsLatest();
+    mode = Reading.Mode.LEADER;
+    at = Timestamp.ZERO;
+    current = Optional.empty();
+    return hadSnapshot;
+  }
+
+  /// Empties the read set, and returns its reads.
+  List<ClientMessage.ShardRead> takeReads() {
+    expected.discard();
+    heldBytes = 0;
+    return buffer.takeReads();
   }
 
   /// Returns the end of the range that was read last, clipped to the shard that served it. Empty
@@ -295,8 +348,7 @@ public final class Attempt {
   /// Runs an action once no claim is pending.
   void afterClaim(Runnable action, Consumer<RuntimeException> whenFailed) {
     if (isOver || doom.isPresent()) {
-      whenFailed.accept(
-          isOver ? new InvalidRequest(TOO_LATE) : new AttemptAbortedException(doom.get()));
+      whenFailed.accept(whyUnusable());
     } else if (run.isClaiming()) {
       deferredReads.add(() -> afterClaim(action, whenFailed));
     } else {
@@ -553,6 +605,7 @@ public final class Attempt {
   }
 
   private void requireRunning() {
+    operations++;
     if (isOver) {
       throw new InvalidRequest("the transaction has ended: begin another");
     }
@@ -593,23 +646,32 @@ public final class Attempt {
         return;
       }
       if (!ranges.isEmpty() && doom.isEmpty()) {
-        start(
-            new Fetch(
-                ranges,
-                taker,
-                () -> fetchMissing(missing, taker, found, then),
-                why -> then.accept(failed(why))),
-            ranges);
+        start(ranges, taker, () -> fetchMissing(missing, taker, found, then), why -> then.accept(failed(why)));
         return;
       }
       answer =
           ranges.isEmpty()
               ? new CallbackResult.Ok<>(found.get())
-              : failed(new AttemptAbortedException(doom.get()));
+              : failed(whyUnusable());
     } catch (InvalidRequest wrong) {
       answer = failed(wrong);
     }
     then.accept(answer);
+  }
+
+  private void start(
+      List<Reading.Range> ranges, Optional<Consumer<Reading.Page>> taker, Runnable whenDone, Consumer<RuntimeException> whenFailed) {
+    var fetch = new Fetch(ranges, taker, whenDone, whenFailed);
+    overflow.reads().ifPresent(staged -> fetch.ranges.replaceAll(staged::withRowsIfWritten));
+    if (overflow.holdsReads() && ranges.getFirst().projection() != Projection.Plain.SIZES) {
+      fetch.isHeld = true;
+      overflow
+          .reads()
+          .orElseThrow()
+          .hold(fetch.ranges, () -> afterClaim(() -> start(fetch, ranges), whenFailed), whenFailed);
+    } else {
+      start(fetch, ranges);
+    }
   }
 
   private void start(Fetch fetch, List<Reading.Range> ranges) {
@@ -665,7 +727,7 @@ public final class Attempt {
     return !pages.isEmpty();
   }
 
-  private static final String TOO_LATE = "the transaction ended before this read completed";
+  static final String TOO_LATE = "the transaction ended before this read completed";
 
   private void resumeDeferredReads() {
     List<Runnable> waiting = deferredReads;
@@ -723,6 +785,11 @@ public final class Attempt {
 
     /// The number of retries because the replica lacked this session's recent writes.
     private int catchingUp;
+
+    private final int emptiedBefore = overflow.emptied();
+
+    /// Whether the attempt's stages hold the ranges.
+    private boolean isHeld;
 
     Fetch(
         List<Reading.Range> missing,
@@ -825,6 +892,10 @@ public final class Attempt {
         exchange = Optional.of(run.askLater(this));
         return;
       }
+      if (overflow.isStaged() && ranges.getFirst().projection() != Projection.Plain.SIZES) {
+        overlay(endpoint, done, pages);
+        return;
+      }
       if (sink.isPresent() || current.isEmpty()) {
         use(endpoint, done, pages);
         return;
@@ -851,7 +922,36 @@ public final class Attempt {
               });
     }
 
+    private void overlay(int endpoint, ClientMessage.ReadDone done, List<Reading.Page> pages) {
+      StagedReads staged = overflow.reads().orElseThrow();
+      if (isHeld && doom.isEmpty() && Loops.any(pages, staged::precedesHold)) {
+        if (++catchingUp < StagedReads.STALE_READS_MAX) {
+          exchange = Optional.of(run.askLater(this));
+        } else {
+          doom(AbortReason.of(AbortReason.Kind.TOO_OLD, "no current leader answered a read"));
+        }
+        return;
+      }
+      staged.overlay(
+          ranges,
+          done.results(),
+          results -> {
+            if (!isOver) {
+              use(endpoint, done.with(results), pages(done.with(results), 0, results.size()));
+            }
+          },
+          why -> {
+            if (!isOver) {
+              fail(why);
+            }
+          });
+    }
+
     private void use(int endpoint, ClientMessage.ReadDone done, List<Reading.Page> pages) {
+      if (overflow.isStaged() && emptiedBefore != overflow.emptied()) {
+        finish(); // The staged writes may have changed meanwhile, so it is read again.
+        return;
+      }
       if (sink.isEmpty() && !admit(pages)) {
         return;
       }

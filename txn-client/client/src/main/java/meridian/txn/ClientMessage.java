@@ -1,5 +1,8 @@
 package meridian.txn;
 
+import meridian.model.StageRequest;
+import meridian.model.StageAnswer;
+import meridian.model.Loops;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -149,6 +152,11 @@ public sealed interface ClientMessage extends Message {
       writes = Write.copyOf(writes);
     }
 
+    /// Whether its writes are the receipts of stages.
+    public boolean isStaged() {
+      return Loops.any(Write.unlessBlock(writes), Write.Staged.class::isInstance);
+    }
+
     /// Creates a commit that names no epoch.
     public Commit(
         long id,
@@ -207,6 +215,56 @@ public sealed interface ClientMessage extends Message {
 
   /// Reports that a Read waits for a turn. Its final reply follows.
   record Queued(long id, Turns.Wait waiting) implements Reply {}
+
+  /// A request of a transaction that has outgrown its buffer. Requires this release's cluster
+  /// version.
+  sealed interface OfStages extends Request {}
+
+  /// Asks which shards own some ranges.
+  ///
+  /// @param isWrite whether the user must have the right to write them, instead of to read them
+  record Locate(long id, List<KeyRange> ranges, boolean isWrite) implements OfStages {
+    public Locate {
+      ranges = List.copyOf(ranges);
+    }
+  }
+
+  /// Answers Locate with the parts of its ranges, and so reveals no boundary outside them.
+  record Located(long id, List<Owned> parts) implements Reply {
+    public Located {
+      parts = List.copyOf(parts);
+    }
+  }
+
+  /// Keys of one shard.
+  record Owned(ShardId shard, KeyRange keys) {}
+
+  /// Carries a request to one shard's stage.
+  ///
+  /// @param generation that of the pages whose reads a block validates; otherwise 0
+  record ToStage(long id, ShardId shard, TxnId stage, StageRequest request, int generation)
+      implements OfStages {
+    /// Returns a commit with the content of a block, which must pass the same checks.
+    public Optional<Commit> asCommit() {
+      return request instanceof StageRequest.Append block
+          ? Optional.of(
+              new Commit(
+                  id,
+                  stage,
+                  Loops.map(block.reads(), read -> new ShardRead(shard, generation, read)),
+                  block.writes(),
+                  Timestamp.ZERO,
+                  0,
+                  block.isolation(),
+                  block.snapshot()))
+          : Optional.empty();
+    }
+  }
+
+  /// Answers ToStage.
+  ///
+  /// @param epochId the coordinator's [ClusterEpoch#id], or 0
+  record FromStage(long id, StageAnswer answer, long epochId) implements Reply {}
 
   /// Requests the changes of a range after a cursor. Requires a coordinator whose [Welcome]
   /// announces support.
@@ -501,6 +559,11 @@ public sealed interface ClientMessage extends Message {
           epochId,
           Optional.of(trips),
           mapEpoch);
+    }
+
+    ReadDone with(List<RangeResult> others) {
+      return new ReadDone(
+          id, others, strong, clock, at, revealed, isQuiet, turns, epochId, crossing, mapEpoch);
     }
 
     public ReadDone routedBy(OptionalLong map) {

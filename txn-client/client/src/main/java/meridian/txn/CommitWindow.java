@@ -36,11 +36,12 @@ public final class CommitWindow {
   }
 
   /// Whether a request may be delayed or refused under overload. Lease renewals may not: their
-  /// failure would end locks and elections, and so add to the load.
+  /// failure would end locks and elections, and so add to the load. Nor may the commit of stages,
+  /// which is small, and would waste much work.
   public static boolean isSheddable(ClientMessage.Request request) {
     if (request instanceof ClientMessage.Commit commit) {
       return commit.writes().isEmpty()
-          || Loops.any(commit.writes(), write -> !LeaseSpace.contains(write.key()));
+          || (!commit.isStaged() && Loops.any(commit.writes(), write -> !LeaseSpace.contains(write.key())));
     }
     return request instanceof ClientMessage.Execute;
   }

@@ -94,6 +94,11 @@ final class CurrentSnapshot {
     }
   }
 
+  /// Keeps the timestamp from now on, because the rows that an advance would compare are gone.
+  void stay() {
+    isFixed = true;
+  }
+
   /// Notes the version of a row that the attempt has locked.
   void sawUnderLock(Timestamp version) {
     if (isStrict()) {

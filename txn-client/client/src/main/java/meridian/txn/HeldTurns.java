@@ -28,7 +28,7 @@ final class HeldTurns {
   private final Session session;
   private final Timers timers;
   private TxnId txn;
-  private final long deadlineMicros;
+  private long deadlineMicros;
   private final long silenceMicrosMax;
   private final TreeSet<Key> held = new TreeSet<>();
 
@@ -302,6 +302,10 @@ final class HeldTurns {
     requested.addAll(wereRequested);
     heldBytes = bytes;
     send(List.of(), 1);
+  }
+
+  void extendTo(long laterMicros) {
+    deadlineMicros = laterMicros;
   }
 
   /// Continues from parked turns, before any claim.

@@ -249,6 +249,14 @@ final class LockMarks {
             .toList());
   }
 
+  /// Returns only the marks, for a transaction whose other reads and writes are staged.
+  Commit alone() {
+    Commit marks = locks.isEmpty() ? new Commit(List.of(), List.of()) : marks();
+    return new Commit(
+        marks.reads(),
+        marks.writes().stream().distinct().sorted(Comparator.comparing(Write::key)).toList());
+  }
+
   /// Replaces the marks by their groups, and returns whether that changes anything.
   boolean coarsen() {
     boolean changes = !isCoarse && !locks.isEmpty();

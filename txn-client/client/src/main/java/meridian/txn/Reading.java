@@ -84,8 +84,15 @@ public final class Reading {
 
   /// A key with its value, commit timestamp and lifetime.
   public record Row(Key key, Value value, Timestamp version, Lifetime lifetime) {
+    /// The version of a row that comes from the transaction's own stage.
+    static final Timestamp UNCOMMITTED = Timestamp.MAX;
+
     public Row(Key key, Value value, Timestamp version) {
       this(key, value, version, Lifetime.none());
+    }
+
+    Entry entry() {
+      return new Entry(key, value, version.equals(UNCOMMITTED) ? Optional.empty() : Optional.of(version));
     }
   }
 

@@ -22,8 +22,11 @@ final class SendWindow {
   private final SequencedMap<RetryingRequest, Long> waiting = new LinkedHashMap<>();
   private long sentBytes;
 
-  /// Returns the approximate size of a commit, or 0 for any other request.
+  /// Returns the approximate size of a commit or a block, or 0 for any other request.
   static long bytes(Request request) {
+    if (request instanceof ClientMessage.ToStage toStage) {
+      return toStage.asCommit().map(SendWindow::bytes).orElse(0L);
+    }
     return request instanceof ClientMessage.Commit commit
         ? Loops.sum(commit.writes(), Write::sizeBytes)
             + Loops.sum(commit.reads(), SendWindow::bytes)

@@ -63,6 +63,7 @@ public final class Session {
   private final StoredProcedures procedures;
   private final RecentConflicts conflicts = new RecentConflicts();
   private final Set<HeldTurns> turnHolders = new LinkedHashSet<>();
+  private final Set<Stages> stageHolders = new LinkedHashSet<>();
   private final LeaseRenewer keepAlives = new LeaseRenewer(this, timers);
   private final ExpiredLeaseRevoker expiredLeases = new ExpiredLeaseRevoker(this);
   private String user = "";
@@ -80,6 +81,12 @@ public final class Session {
   private long sequence;
 
   private boolean isServerQuiet;
+
+  /// Whether a coordinator of an ordinary cluster has answered, and whether one has reported this
+  /// release's cluster version. Only then can transactions have stages.
+  private boolean isOnCluster;
+
+  private boolean hasStages;
   private ClusterEpoch recentEpoch = ClusterEpoch.UNKNOWN;
   private final LostSnapshotGuard lostSnapshots = new LostSnapshotGuard();
   private final LostCommitGuard lostCommits;
@@ -183,6 +190,9 @@ public final class Session {
         if (!welcome.isLearner()) {
           user = welcome.user();
         }
+        isOnCluster |= welcome.knowsTurns();
+        hasStages |=
+            welcome.knowsTurns() && welcome.clusterVersion() >= ClientMessage.Welcome.NEWEST_VERSION;
         onWelcome(endpoint, welcome);
       }
       case ClientMessage.ReadDone done -> {
@@ -193,6 +203,7 @@ public final class Session {
       case ClientMessage.Refused refused -> learn(refused, refused.clock());
       case ClientMessage.Changes changes -> learn(changes, changes.clock());
       case ClientMessage.Queued queued -> {}
+      case ClientMessage.Located _, ClientMessage.FromStage _ -> {}
       case ClientMessage.ProcedureFound found -> {}
       case ClientMessage.ProceduresListed listed -> {}
       case ClientMessage.AccessChanged changed -> {}
@@ -583,6 +594,8 @@ public final class Session {
     keeping.endAll();
     keepAlives.endAll();
     List.copyOf(turnHolders).forEach(HeldTurns::close);
+    var closed = AbortReason.of(AbortReason.Kind.CANCELLED, "the connection was closed");
+    List.copyOf(stageHolders).forEach(stages -> stages.fail(StageCalls.Failure.of(closed)));
     List.copyOf(watchers).forEach(Watcher::abandon);
   }
 
@@ -650,6 +663,25 @@ public final class Session {
   /// Returns the transactions that renew turns.
   Set<HeldTurns> turnHolders() {
     return turnHolders;
+  }
+
+  Set<Stages> stageHolders() {
+    return stageHolders;
+  }
+
+  /// Returns why transactions cannot have stages, as the end of an error message.
+  Optional<String> obstacleToStages() {
+    if (hasStages) {
+      return Optional.empty();
+    }
+    if (isOnFederation()) {
+      return Optional.of(", since a federation has no larger transactions");
+    }
+    return Optional.of(isOnCluster ? ", or lift the limit with `meridian admin upgrade finish`" : "");
+  }
+
+  boolean awaitsUpgrade() {
+    return isOnCluster && !hasStages;
   }
 
   Set<Watcher> watchers() {

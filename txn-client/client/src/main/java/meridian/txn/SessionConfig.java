@@ -1,5 +1,8 @@
 package meridian.txn;
 
+import meridian.model.StageRequest;
+import meridian.model.Limits;
+
 /// The timeouts and backoffs of a session. All times are in microseconds.
 ///
 /// @param endpoints the number of coordinators, which are ordered nearest first; at least 1
@@ -11,6 +14,7 @@ package meridian.txn;
 /// @param retryMicros the approximate backoff after the first conflict; doubles each time
 /// @param retryMicrosMax the maximum retry backoff
 /// @param graceMicros how long after its deadline the outcome of a sent commit is still queried
+/// @param bufferKeysMax how many keys and ranges an attempt buffers before it stages them
 public record SessionConfig(
     int endpoints,
     long resendMicros,
@@ -20,7 +24,8 @@ public record SessionConfig(
     long reopenMicrosMax,
     long retryMicros,
     long retryMicrosMax,
-    long graceMicros) {
+    long graceMicros,
+    int bufferKeysMax) {
   public SessionConfig {
     if (endpoints < 1) {
       throw new IllegalArgumentException("a session needs an endpoint");
@@ -30,7 +35,18 @@ public record SessionConfig(
   /// Returns the defaults, which suit wide-area networks.
   public static SessionConfig of(int endpoints) {
     return new SessionConfig(
-        endpoints, 1_500_000, 6_000_000, 500_000, 100_000, 5_000_000, 4_000, 500_000, 750_000);
+        endpoints, 1_500_000, 6_000_000, 500_000, 100_000, 5_000_000, 4_000, 500_000, 750_000, Limits.TXN_KEYS_MAX);
+  }
+
+  /// Returns a copy with a smaller buffer, so that a test can stage small transactions.
+  public SessionConfig withBufferKeys(int count) {
+    return new SessionConfig(
+        endpoints, resendMicros, resendMicrosMax, connectMicros, reopenMicros, reopenMicrosMax, retryMicros, retryMicrosMax, graceMicros, count);
+  }
+
+  /// The most keys and ranges in one block of a stage.
+  int blockKeysMax() {
+    return Math.clamp(bufferKeysMax / 2, 1, StageRequest.BLOCK_KEYS_MAX);
   }
 
   /// Returns `firstMicros` doubled `times` times, capped at `micros`.

@@ -28,7 +28,9 @@ public final class StatementReads {
   private final TxnRetryLoop run;
 
   /// The size of the read set when the statement began.
-  private final int start;
+  private final int sizeBefore;
+
+  private final int emptiedBefore;
 
   /// The number of lock marks when the statement began.
   private final int marksBefore;
@@ -67,12 +69,22 @@ public final class StatementReads {
   StatementReads(Attempt attempt, TxnRetryLoop run) {
     this.attempt = attempt;
     this.run = run;
-    this.start = attempt.buffer().coverage().size();
+    this.sizeBefore = attempt.buffer().coverage().size();
+    this.emptiedBefore = attempt.overflow().emptied();
     this.marksBefore = attempt.marks().size();
     this.gapChecksBefore = attempt.buffer().gapChecks().size();
     this.talliedBefore = attempt.buffer().tallied().size();
     this.fresh = new FreshReads(attempt, run);
     run.turns().busy().clear();
+  }
+
+  /// Returns the position of its first read in the read set, whose earlier reads may have left.
+  private int start() {
+    return attempt.overflow().emptied() == emptiedBefore ? sizeBefore : 0;
+  }
+
+  private int talliedStart() {
+    return attempt.overflow().emptied() == emptiedBefore ? talliedBefore : 0;
   }
 
   /// Begins a run of the statement. Until [#settle], a current snapshot may advance although rows
@@ -111,12 +123,12 @@ public final class StatementReads {
   boolean discardReads(List<KeyRange> changed, OptionalInt changedTally) {
     List<TalliedRead> tallied = attempt.buffer().tallied();
     boolean repeatsTallied =
-        tallied.stream().skip(talliedBefore).map(TalliedRead::range).allMatch(repeatable);
-    if (changedTally.isPresent() && (changedTally.getAsInt() < talliedBefore || !repeatsTallied)) {
+        tallied.stream().skip(talliedStart()).map(TalliedRead::range).allMatch(repeatable);
+    if (changedTally.isPresent() && (changedTally.getAsInt() < talliedStart() || !repeatsTallied)) {
       return false;
     }
     Set<Key> ownStarts =
-        attempt.buffer().coverage().since(start).stream()
+        attempt.buffer().coverage().since(start()).stream()
             .map(TxnReadSet.ReadInterval::range)
             .filter(repeatable)
             .map(KeyRange::start)
@@ -277,7 +289,7 @@ public final class StatementReads {
     validated.forEach(range -> read.pages(range).forEach(exempt::add));
     Predicate<KeyRange> isUnvalidated = range -> exempt.unread(range).isPresent();
     List<ClientMessage.ShardRead> own =
-        read.since(start).stream()
+        read.since(start()).stream()
             .filter(one -> selected.and(isShown.or(isUnvalidated)).test(one.range()))
             .map(TxnReadSet.ReadInterval::read)
             .toList();
@@ -321,7 +333,7 @@ public final class StatementReads {
   /// Releases the locks of the keys that were first read by this statement or a later one.
   public void releaseKeysRead() {
     release(
-        attempt.buffer().coverage().since(start).stream()
+        attempt.buffer().coverage().since(start()).stream()
             .map(TxnReadSet.ReadInterval::range)
             .flatMap(
                 range ->
@@ -346,7 +358,7 @@ public final class StatementReads {
       Predicate<KeyRange> selected, Consumer<CallbackResult<Boolean>> then) {
     TxnReadSet read = attempt.buffer().coverage();
     List<TxnReadSet.ReadInterval> own =
-        read.since(start).stream().filter(one -> selected.test(one.range())).toList();
+        read.since(start()).stream().filter(one -> selected.test(one.range())).toList();
     if (!attempt.readsLatest()
         || !Loops.any(own, one -> !isSameState(one.read(), own.getFirst().read()))) {
       then.accept(new CallbackResult.Ok<>(true));
@@ -372,13 +384,13 @@ public final class StatementReads {
   /// @param checked the keys whose existence or absence the commit must still confirm
   public void forget(
       Predicate<KeyRange> selected, Collection<KeyRange> kept, Collection<Key> checked) {
-    List<TalliedRead> tallied = attempt.buffer().tallied().stream().skip(talliedBefore).toList();
-    attempt.buffer().forgetTallied(talliedBefore);
+    List<TalliedRead> tallied = attempt.buffer().tallied().stream().skip(talliedStart()).toList();
+    attempt.buffer().forgetTallied(talliedStart());
     tallied.stream()
         .filter(
             read -> !selected.test(read.range()) || kept.stream().anyMatch(read.range()::overlaps))
         .forEach(attempt.buffer()::learn);
-    TxnReadSet own = attempt.forgetReads(start);
+    TxnReadSet own = attempt.forgetReads(start());
     own.pages(KeyRange.ALL).stream()
         .filter(page -> !selected.test(page.covered()))
         .forEach(attempt::keep);

@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.function.Supplier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -38,7 +39,20 @@ public final class TxnBuffer {
   /// The maximum size of a commit, in bytes. The rest of a message is reserved for its envelope.
   private static final long COMMIT_BYTES_MAX = Limits.MESSAGE_BYTES_MAX - 64 * 1024;
 
+  /// A buffer with more rows is full, although the rows are small. Each takes about 200 bytes.
+  private static final int ROWS_PER_KEY_MAX = 4;
+
   private final TxnReadSet coverage = new TxnReadSet();
+  private Optional<EvictedReads> evicted = Optional.empty();
+
+  /// Tells why the limits of one commit apply. Unless they do, [Overflow] empties a full buffer.
+  private Supplier<Optional<String>> obstacleToOverflow = () -> Optional.of("");
+
+  private int keysMax = Limits.TXN_KEYS_MAX;
+  private boolean hasStagedWrites;
+
+  /// Bytes of the buffered rows that earlier operations have read.
+  private long bytesReadBefore;
 
   /// Reads of single keys of which only the existence matters. They are validated like all others,
   /// but they answer no later read, and [CommitRetry] accepts a changed value.
@@ -54,7 +68,7 @@ public final class TxnBuffer {
   private final List<TalliedRead> tallied = new ArrayList<>();
 
   /// The latest write of each key.
-  private final NavigableMap<Key, Write> writes = new TreeMap<>();
+  private NavigableMap<Key, Write> writes = new TreeMap<>();
 
   /// No key of `writes` is above this one. An undo does not lower it.
   private Key highestWritten = Key.EMPTY;
@@ -63,12 +77,12 @@ public final class TxnBuffer {
   private DeletedRanges deleted = DeletedRanges.NONE;
 
   /// The undo log, oldest first. It is kept from the first `mark` on.
-  private final List<Replaced> replaced = new ArrayList<>();
+  private List<Replaced> replaced = new ArrayList<>();
 
   private boolean isMarked;
 
   /// An undo record: a key's previous write, if any, and the previously deleted ranges.
-  private record Replaced(Key key, Optional<Write> before, DeletedRanges deleted) {
+  record Replaced(Key key, Optional<Write> before, DeletedRanges deleted) {
     int sizeBytes() {
       return OVERHEAD_BYTES + key.size() + before.map(Write::sizeBytes).orElse(0);
     }
@@ -127,10 +141,15 @@ public final class TxnBuffer {
     bytesOfBounds += (long) (coverage.size() - before) * boundsBytes(page.covered());
     checkSizeLimits(0, 0);
     if (bytesRead > Limits.TXN_READ_BYTES_MAX) {
-      throw InvalidRequest.transactionTooLarge(
+      refuseUnlessOverflowing(
           ("the transaction has read %d bytes, the limit is %d: read in several transactions, or"
                   + " page by page outside of one")
               .formatted(bytesRead, Limits.TXN_READ_BYTES_MAX));
+    }
+    if (bytesRead - bytesReadBefore > Limits.TXN_READ_BYTES_MAX) {
+      throw InvalidRequest.transactionTooLarge(
+          "one operation has read %d bytes, the limit is %d: read fewer keys at once, or scan page by page"
+              .formatted(bytesRead - bytesReadBefore, Limits.TXN_READ_BYTES_MAX));
     }
   }
 
@@ -309,8 +328,9 @@ public final class TxnBuffer {
   /// Returns the read set for a commit, in key order.
   public List<ClientMessage.ShardRead> reads() {
     List<ClientMessage.ShardRead> reads = coverage.reads();
-    if (!existenceChecks.isEmpty() || !gapChecks.isEmpty() || !tallied.isEmpty()) {
+    if (!existenceChecks.isEmpty() || !gapChecks.isEmpty() || !tallied.isEmpty() || evicted.isPresent()) {
       tallied.forEach(read -> reads.add(read.read()));
+      evicted.ifPresent(earlier -> reads.addAll(earlier.reads()));
       gapChecks.forEach(check -> reads.add(readOf(check.page())));
       existenceChecks.forEach(
           (key, check) -> {
@@ -344,7 +364,7 @@ public final class TxnBuffer {
     return coverage.size() > 0
         || !existenceChecks.isEmpty()
         || !gapChecks.isEmpty()
-        || !tallied.isEmpty();
+        || !tallied.isEmpty() || evicted.isPresent();
   }
 
   /// Whether the commit validates or writes a key, so that the key's shard takes part in it.
@@ -375,6 +395,7 @@ public final class TxnBuffer {
       bytesOfBounds -= boundsBytes(read.range());
     }
     coverage.truncate(size);
+    bytesReadBefore = Math.min(bytesReadBefore, bytesRead);
     return removed;
   }
 
@@ -426,7 +447,90 @@ public final class TxnBuffer {
   }
 
   public boolean isReadOnly() {
-    return writes.isEmpty() && deleted.ranges().isEmpty();
+    return !hasBufferedWrites() && !hasStagedWrites;
+  }
+
+  // --- for Overflow ---
+
+  /// The buffered writes with their undo log.
+  record Writes(NavigableMap<Key, Write> byKey, DeletedRanges deleted, List<Replaced> replaced) {}
+
+  void allowOverflow(int keysMax, Supplier<Optional<String>> obstacle) {
+    this.keysMax = keysMax;
+    this.obstacleToOverflow = obstacle;
+  }
+
+  void beginOperation() {
+    bytesReadBefore = bytesRead;
+  }
+
+  boolean fitsOneCommit() {
+    return keysTouched() <= keysMax
+        && bytesWritten <= Limits.TXN_BYTES_MAX
+        && bytesReplaced <= Limits.TXN_READ_BYTES_MAX
+        && approximateSizeBytes() <= COMMIT_BYTES_MAX;
+  }
+
+  /// Whether it must be emptied, and can be. Once it has been, it keeps fewer rows.
+  boolean isOverfull() {
+    int share = evicted.isPresent() || hasStagedWrites ? 4 : 1;
+    return (!fitsOneCommit()
+            || share * bytesRead > Limits.TXN_READ_BYTES_MAX
+            || coverage.rowCount() > (long) ROWS_PER_KEY_MAX * keysMax)
+        && obstacleToOverflow.get().isEmpty();
+  }
+
+  boolean isHalfFull() {
+    return 2 * keysTouched() > keysMax
+        || 2 * bytesWritten > Limits.TXN_BYTES_MAX
+        || 2 * bytesRead > Limits.TXN_READ_BYTES_MAX;
+  }
+
+  boolean hasBufferedWrites() {
+    return !writes.isEmpty() || !deleted.isEmpty();
+  }
+
+  boolean hasStagedWrites() {
+    return hasStagedWrites;
+  }
+
+  void setHasStagedWrites(boolean hasAny) {
+    hasStagedWrites = hasAny;
+  }
+
+  /// Removes all reads, and returns what a commit would have validated.
+  List<ClientMessage.ShardRead> takeReads() {
+    List<ClientMessage.ShardRead> reads = reads();
+    coverage.truncate(0);
+    existenceChecks.clear();
+    gapChecks.clear();
+    tallied.clear();
+    evicted = Optional.empty();
+    bytesRead = 0;
+    bytesReadBefore = 0;
+    bytesOfBounds = 0;
+    return reads;
+  }
+
+  /// Makes the commit validate what [#takeReads] has returned.
+  void setEvicted(List<ClientMessage.ShardRead> reads) {
+    evicted = Optional.of(new EvictedReads(reads));
+  }
+
+  Writes takeWrites() {
+    var taken = new Writes(writes, deleted, replaced);
+    restoreWrites(new Writes(new TreeMap<>(), DeletedRanges.NONE, new ArrayList<>()));
+    hasStagedWrites = true;
+    return taken;
+  }
+
+  void restoreWrites(Writes taken) {
+    writes = taken.byKey();
+    deleted = taken.deleted();
+    replaced = taken.replaced();
+    highestWritten = replaced.stream().map(Replaced::key).reduce(writes.isEmpty() ? Key.EMPTY : writes.lastKey(), (a, b) -> a.compareTo(b) > 0 ? a : b);
+    bytesWritten = deleted.sizeBytes() + writes.values().stream().mapToLong(Write::sizeBytes).sum();
+    bytesReplaced = Loops.sum(replaced, Replaced::sizeBytes);
   }
 
   /// Returns the approximate size of the commit request, in bytes.
@@ -462,9 +566,7 @@ public final class TxnBuffer {
     Map<Key, Write> own = within(writes, range);
     if (own.isEmpty() || rows.isEmpty()) { // nothing to merge
       var plain = new ArrayList<Entry>(1);
-      within(rows, range)
-          .forEach(
-              (key, row) -> plain.add(new Entry(key, row.value(), Optional.of(row.version()))));
+      within(rows, range).forEach((key, row) -> plain.add(row.entry()));
       own.forEach((key, write) -> overlay(key, Optional.empty()).ifPresent(plain::add));
       return reverse ? plain.reversed() : plain;
     }
@@ -481,7 +583,7 @@ public final class TxnBuffer {
     Write own = written(key);
     if (own == null) {
       return row.filter(read -> !deleted.contains(key))
-          .map(read -> new Entry(key, read.value(), Optional.of(read.version())));
+          .map(Row::entry);
     }
     return switch (own) {
       case Write.Put put -> Optional.of(new Entry(key, put.value(), Optional.empty()));
@@ -513,7 +615,7 @@ public final class TxnBuffer {
       var old = new Replaced(key, Optional.ofNullable(written(key)), deleted);
       long kept = bytesReplaced + old.sizeBytes();
       if (kept > Limits.TXN_READ_BYTES_MAX) {
-        throw InvalidRequest.transactionTooLarge(
+        refuseUnlessOverflowing(
             ("the transaction holds %d bytes of undo data for its overwritten writes,"
                     + " the limit is %d: split it")
                 .formatted(kept, Limits.TXN_READ_BYTES_MAX));
@@ -532,13 +634,20 @@ public final class TxnBuffer {
     Optional<String> tooLarge =
         Limits.complaintAboutSize(keysTouched() + keysMore, bytesWritten + bytesMore);
     if (tooLarge.isPresent()) {
-      throw InvalidRequest.transactionTooLarge(tooLarge.get());
+      refuseUnlessOverflowing(tooLarge.get());
     }
     long size = approximateSizeBytes() + (long) OVERHEAD_BYTES * keysMore + bytesMore;
     if (size > COMMIT_BYTES_MAX) {
-      throw InvalidRequest.transactionTooLarge(
+      refuseUnlessOverflowing(
           "the transaction's reads and writes total %d bytes, the limit is %d: split it"
               .formatted(size, COMMIT_BYTES_MAX));
+    }
+  }
+
+  private void refuseUnlessOverflowing(String why) {
+    Optional<String> obstacle = obstacleToOverflow.get();
+    if (obstacle.isPresent()) {
+      throw InvalidRequest.transactionTooLarge(why + obstacle.get());
     }
   }
 

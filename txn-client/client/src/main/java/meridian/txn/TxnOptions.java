@@ -13,13 +13,16 @@ import meridian.model.Limits;
 /// @param isolation the level at which its commit is validated, regardless of other transactions'
 ///   levels (rule S4)
 /// @param moment the point in time for snapshot reads
+/// @param hasLifetime whether `timeoutMicros` holds for a transaction of any size. Otherwise one
+///   that outgrows its buffer may last as long as any
 public record TxnOptions(
     long timeoutMicros,
     long operationMicros,
     int attemptsMax,
     Reads reads,
     Isolation isolation,
-    Moment moment) {
+    Moment moment,
+    boolean hasLifetime) {
   /// The consistency mode of a transaction's reads.
   public enum Reads {
     /// The commit validates the reads.
@@ -38,7 +41,7 @@ public record TxnOptions(
     NOW
   }
 
-  private static final long MICROS_MAX = Limits.TXN_MILLIS_MAX * 1_000;
+  private static final long MICROS_MAX = Limits.TXN_LIFETIME_MILLIS_MAX * 1_000;
 
   public TxnOptions {
     requireTime(timeoutMicros);
@@ -61,28 +64,28 @@ public record TxnOptions(
         Integer.MAX_VALUE,
         Reads.VALIDATED,
         Isolation.STRICT_SERIALIZABLE,
-        Moment.OF_LATE);
+        Moment.OF_LATE, false);
   }
 
   /// Returns a copy with the given timeout for each operation.
   public TxnOptions eachWithin(long micros) {
-    return new TxnOptions(timeoutMicros, micros, attemptsMax, reads, isolation, moment);
+    return new TxnOptions(timeoutMicros, micros, attemptsMax, reads, isolation, moment, true);
   }
 
   /// Returns a copy with the given maximum number of attempts.
   public TxnOptions atMost(int attempts) {
-    return new TxnOptions(timeoutMicros, operationMicros, attempts, reads, isolation, moment);
+    return new TxnOptions(timeoutMicros, operationMicros, attempts, reads, isolation, moment, hasLifetime);
   }
 
   /// Returns a copy with the given read mode.
   public TxnOptions reading(Reads other) {
-    return new TxnOptions(timeoutMicros, operationMicros, attemptsMax, other, isolation, moment);
+    return new TxnOptions(timeoutMicros, operationMicros, attemptsMax, other, isolation, moment, hasLifetime);
   }
 
   /// Returns a copy that reads a snapshot at the given point in time.
   public TxnOptions readingAsOf(Moment other) {
     return new TxnOptions(
-        timeoutMicros, operationMicros, attemptsMax, Reads.SNAPSHOT, isolation, other);
+        timeoutMicros, operationMicros, attemptsMax, Reads.SNAPSHOT, isolation, other, hasLifetime);
   }
 
   /// Returns a copy with the given isolation level and the matching read mode.
@@ -99,7 +102,7 @@ public record TxnOptions(
         attemptsMax,
         suited,
         level,
-        new Moment.Recent(Moment.SETTLED_MICROS, level != Isolation.PARALLEL_SNAPSHOT));
+        new Moment.Recent(Moment.SETTLED_MICROS, level != Isolation.PARALLEL_SNAPSHOT), hasLifetime);
   }
 
   private static void requireTime(long micros) {

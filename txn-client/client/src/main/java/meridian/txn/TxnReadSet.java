@@ -59,6 +59,8 @@ final class TxnReadSet {
   /// The intervals in the order in which they were read.
   private final List<ReadInterval> inOrder = new ArrayList<>();
 
+  private long rowCount;
+
   /// Returns a page that only records a read's range and slot.
   static Page withoutRows(ClientMessage.ShardRead read) {
     return new Page(
@@ -173,6 +175,7 @@ final class TxnReadSet {
   /// Removes the intervals that were added since the set had the given size.
   void truncate(int size) {
     while (inOrder.size() > size) {
+      rowCount -= inOrder.getLast().rows().size();
       byStart.remove(inOrder.removeLast().range().start());
     }
   }
@@ -218,6 +221,11 @@ final class TxnReadSet {
                         .toList()));
   }
 
+  /// Returns the number of rows.
+  long rowCount() {
+    return rowCount;
+  }
+
   /// Returns the number of intervals.
   int size() {
     return byStart.size();
@@ -232,6 +240,7 @@ final class TxnReadSet {
         bytes += row.key().size() + row.value().size();
       }
     }
+    rowCount += rows.size();
     var observed = new Observed(piece, page.slot());
     var read = new ClientMessage.ShardRead(page.shard(), page.generation(), observed);
     inOrder.add(new ReadInterval(read, rows));

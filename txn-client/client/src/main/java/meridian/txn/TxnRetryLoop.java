@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import meridian.model.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,8 @@ final class TxnRetryLoop implements OperationHandle {
   private final TxnOptions options;
   private final TxnBody body;
   private final Consumer<TxnResult> done;
-  private final long deadlineMicros;
+  private final long beganMicros;
+  private long deadlineMicros;
   private final TreeSet<RegionId> regions = new TreeSet<>();
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn = new TxnId(Timestamp.ZERO, 0, 0, 0);
@@ -98,6 +100,11 @@ final class TxnRetryLoop implements OperationHandle {
   private int commitRetries;
   private boolean passesTurns;
 
+  /// Whether an earlier attempt has shown that the transaction must hold its keys from the start.
+  private boolean beginsWithStages;
+
+  private Optional<LongAttempt> longAttempt = Optional.empty();
+
   /// @param memory the caller's session state
   TxnRetryLoop(
       Session session,
@@ -112,7 +119,8 @@ final class TxnRetryLoop implements OperationHandle {
     this.reads = options.reads();
     this.body = body;
     this.done = done;
-    this.deadlineMicros = nowMicros() + options.timeoutMicros();
+    this.beganMicros = nowMicros();
+    this.deadlineMicros = beganMicros + options.timeoutMicros();
   }
 
   /// Starts the first attempt once a coordinator's clock is known, which the transaction ID needs.
@@ -147,7 +155,7 @@ final class TxnRetryLoop implements OperationHandle {
     end(attempt, interrupted());
   }
 
-  private static TxnEnd interrupted() {
+  static TxnEnd interrupted() {
     return aborted(Kind.CANCELLED, "interrupted before it was committed");
   }
 
@@ -223,6 +231,60 @@ final class TxnRetryLoop implements OperationHandle {
         : Optional.empty();
   }
 
+  Session session() {
+    return session;
+  }
+
+  long deadlineMicros() {
+    return deadlineMicros;
+  }
+
+  boolean beginsWithStages() {
+    return beginsWithStages;
+  }
+
+  /// Called when an attempt outgrows its buffer. A timeout for each operation is then all that
+  /// remains of the transaction's, unless its caller has set the two separately.
+  void onLarge(Attempt attempt) {
+    if (!options.hasLifetime()) {
+      deadlineMicros = beganMicros + 1_000 * Limits.TXN_LIFETIME_MILLIS_MAX;
+      turns.ifPresent(own -> own.extendTo(deadlineMicros));
+    }
+    watchIfLong(attempt);
+  }
+
+  /// Whether the first attempt has used half of the timeout.
+  boolean isSlow() {
+    return attempts == 1 && 2 * (nowMicros() - attemptedMicros) > options.timeoutMicros();
+  }
+
+  private void watchIfLong(Attempt attempt) {
+    if (longAttempt.isEmpty() && deadlineMicros - beganMicros > 1_000 * Limits.TXN_MILLIS_MAX) {
+      Timestamp began = earlier(settled(), nowMicros() - attemptedMicros);
+      longAttempt = Optional.of(new LongAttempt(attempt, began, () -> releaseIdle(attempt)));
+    }
+  }
+
+  private void releaseIdle(Attempt attempt) {
+    turns.ifPresent(HeldTurns::close);
+    attempt.overflow().close();
+    releaseSnapshot();
+  }
+
+  private void releaseSnapshot() {
+    requests.timers().cancel(claimTimer);
+    if (hasClaim) {
+      session.keeping().end(snapshotTs);
+    }
+    hasClaim = false;
+    snapshotTs = Timestamp.ZERO;
+  }
+
+  void onParticipants(List<ShardId> participants, Optional<RegionId> answeredIn) {
+    shards.addAll(participants);
+    answeredIn.ifPresent(regions::add);
+  }
+
   boolean isClaiming() {
     return turns.isPresent() && turns.get().isClaiming();
   }
@@ -285,11 +347,41 @@ final class TxnRetryLoop implements OperationHandle {
   }
 
   void onCommit(Attempt attempt) {
-    commitOrEnd(attempt, attempt.buffer().writes(), Optional.empty());
+    if (!commitsStages(attempt, Optional.empty())) {
+      commitOrEnd(attempt, attempt.buffer().writes(), Optional.empty());
+    }
   }
 
   void onFail(Attempt attempt, Throwable error) {
-    commitOrEnd(attempt, List.of(), Optional.of(error));
+    if (!commitsStages(attempt, Optional.of(error))) {
+      commitOrEnd(attempt, List.of(), Optional.of(error));
+    }
+  }
+
+  /// Ends an attempt that has stages or needs them, and returns whether it is such an attempt.
+  private boolean commitsStages(Attempt attempt, Optional<Throwable> error) {
+    if (isOver) {
+      return true;
+    }
+    Overflow overflow = attempt.overflow();
+    if (attempt.abortReason().isEmpty()) {
+      overflow.prepareCommit(error.isEmpty() && !attempt.buffer().isReadOnly());
+    }
+    if (!overflow.isStaged()) {
+      return false;
+    }
+    if (overflow.failure().isPresent()) {
+      end(attempt, overflow.failure().get().end());
+    } else if (attempt.abortReason().isPresent()) {
+      end(attempt, new TxnEnd.Aborted(attempt.abortReason().get()));
+    } else if (error.isPresent() && !options.isolation().validatesReads()) {
+      end(attempt, new TxnEnd.Failed(error.get()));
+    } else {
+      var commit = new StagedCommit(attempt, error, end -> end(attempt, end));
+      step = commit;
+      commit.start();
+    }
+    return true;
   }
 
   CausalContext memory() {
@@ -338,6 +430,7 @@ final class TxnRetryLoop implements OperationHandle {
     }
     var attempt = new Attempt(this, txn, mode, at, expected);
     step = () -> cancel(attempt);
+    watchIfLong(attempt);
     body.run(attempt);
   }
 
@@ -430,6 +523,10 @@ final class TxnRetryLoop implements OperationHandle {
           error.<TxnEnd>map(TxnEnd.Failed::new).orElse(new TxnEnd.Committed(Optional.empty())));
     } else if (nowMicros() >= deadlineMicros) {
       end(attempt, aborted(Kind.DEADLINE, "timed out before the commit" + skewNote()));
+    } else if (longAttempt.isPresent()
+        && txn.begin().isBefore(clock().minusMillis(Limits.TXN_MILLIS_MAX))) {
+      // Shards might forget an old ID while its commit is in doubt (rule L2).
+      commitWithFreshId(attempt, writes, error);
     } else {
       LockMarks.Commit commit = attempt.withMarks(attempt.buffer().reads(), writes);
       long dueMicros = dueMicros();
@@ -487,8 +584,7 @@ final class TxnRetryLoop implements OperationHandle {
     @Override
     public void onOutcome(
         Outcome outcome, List<ShardId> participants, Optional<RegionId> answeredIn) {
-      shards.addAll(participants);
-      answeredIn.ifPresent(regions::add);
+      onParticipants(participants, answeredIn);
       if (outcome instanceof Outcome.Aborted(AbortReason reason)
           && (retriesCommit(reason) || retriesWithFewerMarks(new TxnEnd.Aborted(reason)))) {
         return;
@@ -575,22 +671,25 @@ final class TxnRetryLoop implements OperationHandle {
     @Override
     public void onSkew() {
       skews++;
-      txn = session.mintAgain(txn);
-      turns.ifPresent(own -> own.transferTo(txn));
-      attempt.remint(txn);
-      step = () -> cancel(attempt);
-      // Delay the resend: two coordinators whose clocks disagree could keep refusing each other's
-      // IDs.
-      requests.timers().after(SKEW_MICROS, () -> commitOrEnd(attempt, writes, error));
+      commitWithFreshId(attempt, writes, error);
     }
+  }
+
+  private void commitWithFreshId(Attempt attempt, List<Write> writes, Optional<Throwable> error) {
+    txn = session.mintAgain(txn);
+    turns.ifPresent(own -> own.transferTo(txn));
+    attempt.remint(txn);
+    step = () -> cancel(attempt);
+    // Delay the resend: two coordinators whose clocks disagree could keep refusing each other's
+    // IDs.
+    requests.timers().after(SKEW_MICROS, () -> commitOrEnd(attempt, writes, error));
   }
 
   private void end(Attempt attempt, TxnEnd end) {
     step = this::cancel;
-    requests.timers().cancel(claimTimer);
-    if (hasClaim) {
-      session.keeping().end(snapshotTs);
-    }
+    releaseSnapshot();
+    longAttempt.ifPresent(LongAttempt::end);
+    longAttempt = Optional.empty();
     shards.addAll(attempt.shards());
     body.ended(attempt, end);
     if (end instanceof TxnEnd.Aborted(AbortReason reason, _, _)
@@ -600,7 +699,10 @@ final class TxnRetryLoop implements OperationHandle {
         session.conflicts().add(reason.key().get(), nowMicros());
       }
       boolean hasClaimed = turns.isPresent() && attempts > 1;
-      retryKeys = keysToClaim(attempt, reason);
+      beginsWithStages |=
+          attempt.overflow().isStaged()
+              || (attempt.overflow().isLarge() && isConflictOnKey(reason));
+      retryKeys = beginsWithStages ? List.of() : keysToClaim(attempt, reason);
       turns.ifPresent(own -> own.release(own.held()));
       // The queue replaces the backoff, unless a claim has already failed to help.
       long waitMicros =
@@ -609,10 +711,13 @@ final class TxnRetryLoop implements OperationHandle {
         expected = new RetryPrefetch(attempt.buffer().toReadAgain(), prefetchStaysValid());
         txn = txn.nextAttempt();
         requests.timers().after(waitMicros, this::attempt);
+        attempt.overflow().close();
         return;
       }
     }
+    txn = attempt.txn(); // Stages commit under a fresh ID.
     finish(end);
+    attempt.overflow().close(); // A cancelled body may still wait, and must find the run over.
   }
 
   /// Whether the next attempt may use its prefetched pages until it ends. It may if all its reads
@@ -685,7 +790,7 @@ final class TxnRetryLoop implements OperationHandle {
   }
 
   /// Returns the deadline of an operation that starts now.
-  private long dueMicros() {
+  long dueMicros() {
     return Math.min(deadlineMicros, nowMicros() + options.operationMicros());
   }
 

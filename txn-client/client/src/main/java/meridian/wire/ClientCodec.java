@@ -82,6 +82,10 @@ public final class ClientCodec {
       case ClientMessage.Changes changes -> out.message(31, changes, WatchCodec::changes);
       case ClientMessage.KeepTurns keep -> out.message(32, keep, ClientCodec::keepTurns);
       case ClientMessage.Queued queued -> out.message(33, queued, ClientCodec::queued);
+      case ClientMessage.Locate m -> out.message(50, m, StageCallCodec::locate);
+      case ClientMessage.Located m -> out.message(51, m, StageCallCodec::located);
+      case ClientMessage.ToStage m -> out.message(52, m, StageCallCodec::toStage);
+      case ClientMessage.FromStage m -> out.message(53, m, StageCallCodec::fromStage);
       case Welcome welcome -> out.message(5, welcome, ClientCodec::welcome);
       case ReadDone done -> out.message(6, done, ClientCodec::readDone);
       case Ended ended -> out.message(7, ended, ClientCodec::ended);
@@ -119,6 +123,10 @@ public final class ClientCodec {
       case 31 -> in.message(31, WatchCodec::changes);
       case 32 -> in.message(32, ClientCodec::keepTurns);
       case 33 -> in.message(33, ClientCodec::queued);
+      case 50 -> in.message(50, StageCallCodec::locate);
+      case 51 -> in.message(51, StageCallCodec::located);
+      case 52 -> in.message(52, StageCallCodec::toStage);
+      case 53 -> in.message(53, StageCallCodec::fromStage);
       default -> throw ModelCodec.unknownCase(in);
     };
   }

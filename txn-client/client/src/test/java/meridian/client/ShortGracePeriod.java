@@ -20,7 +20,7 @@ final class ShortGracePeriod {
             defaults.reopenMicrosMax(),
             defaults.retryMicros(),
             defaults.retryMicrosMax(),
-            GRACE_MICROS);
+            GRACE_MICROS, defaults.bufferKeysMax());
     return Meridian.connect(transport, options, config, System::nanoTime);
   }
 }

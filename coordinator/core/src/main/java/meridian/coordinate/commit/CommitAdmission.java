@@ -147,6 +147,10 @@ public final class CommitAdmission {
       String why = "it read before a shard was rebuilt: run it again";
       return Optional.of(refused(m.id(), ClientMessage.Code.TOO_OLD, why, 0, now));
     }
+    if (m.isStaged() && !division.hasOneReceiptPerShard(map)) {
+      String why = "this coordinator's shard map is outdated: try again";
+      return Optional.of(refused(m.id(), ClientMessage.Code.UNAVAILABLE, why, 0, now));
+    }
     if (division.outdated().isPresent()) {
       ShardId shard = division.outdated().get();
       // The client read keys from a shard that does not own them in this coordinator's map. If the
@@ -290,9 +294,9 @@ public final class CommitAdmission {
         .findFirst();
   }
 
-  private static Optional<Complaint> complaint(ClientMessage.Commit m) {
-    if (Loops.any(Write.unlessBlock(m.writes()), Write.Staged.class::isInstance)) {
-      return Optional.of(Complaint.invalid("this coordinator commits no stages"));
+  static Optional<Complaint> complaint(ClientMessage.Commit m) {
+    if (m.isStaged()) {
+      return complaintAboutReceipts(m);
     }
     Optional<Complaint> ofRanges = RangeDeletionChecks.complaint(m);
     if (ofRanges.isPresent()) {
@@ -328,6 +332,15 @@ public final class CommitAdmission {
     long bytes = Write.totalBytes(m.writes());
     return Limits.complaintAboutSize(m.reads().size() + (long) m.writes().size(), bytes)
         .map(Complaint::overLimit);
+  }
+
+  private static Optional<Complaint> complaintAboutReceipts(ClientMessage.Commit m) {
+    boolean isValid =
+        m.reads().isEmpty()
+            && !Loops.any(m.writes(), write -> !(write instanceof Write.Staged) || write.keys().isEmpty());
+    return isValid
+        ? m.writes().stream().flatMap(write -> Complaint.about(write.keys()).stream()).findFirst()
+        : Optional.of(Complaint.invalid("the commit of stages must have nothing but their receipts"));
   }
 
   /// Returns the refusal for a program that reuses another program's id.

@@ -166,7 +166,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
             division.parts(ts, deadline, self, author),
             large.send(m),
             due + limits.finishMicros());
-    boolean hasRead = !division.reads().isEmpty() || m.isolation().isSnapshot();
+    boolean hasRead = !division.reads().isEmpty() || m.isolation().isSnapshot() || m.isStaged();
     Awaited awaited =
         new Awaited(
             txn, hasRead ? Optional.of(new Reader(client, mark.epochId())) : Optional.empty());

@@ -70,6 +70,12 @@ record PartitionedTransaction(
     return commit.isolation().validatesReads() ? commit.reads() : List.of();
   }
 
+  /// Whether the map agrees with the stages, each of which lies in a shard of its own (rule C48).
+  boolean hasOneReceiptPerShard(ShardMap map) {
+    return writes.size() == commit.writes().size()
+        && !Loops.any(commit.writes(), write -> !map.owner(write.key()).owns(write.keys()));
+  }
+
   List<ShardId> participants() {
     if (reads.isEmpty() && writes.size() == 1) {
       return List.of(writes.firstKey());

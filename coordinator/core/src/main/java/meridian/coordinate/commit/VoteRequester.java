@@ -1,5 +1,6 @@
 package meridian.coordinate.commit;
 
+import meridian.model.Write;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +111,7 @@ public final class VoteRequester {
 
   /// Whether the electorate of a participant, if it has one, is worth asking.
   boolean isFast(TxnPart part, Now now) {
-    return isFast(part.shard(), part.isOnlyParticipant(), now);
+    return Write.staged(part.writes()).isEmpty() && isFast(part.shard(), part.isOnlyParticipant(), now);
   }
 
   private boolean isFast(ShardId shard, boolean isOnlyParticipant, Now now) {

@@ -58,11 +58,14 @@ public final class UnreachableShards {
       case ClientMessage.Execute execute ->
           refusal(execute.call().footprint().keys().stream().map(KeyRange::point));
       case ClientMessage.Resolve resolve -> refusal(KeyRange.point(resolve.token().anchor()));
+      case ClientMessage.ToStage m ->
+          router.map().find(m.shard()).filter(this::lacksMajority).map(this::complaint);
       // A poll is refused only when no replica has further changes for it.
       case ClientMessage.Poll _,
           ClientMessage.Hello _,
           ClientMessage.KeepSnapshot _,
           ClientMessage.KeepTurns _,
+          ClientMessage.Locate _,
           ClientMessage.OfDirectory _ ->
           Optional.empty();
     };

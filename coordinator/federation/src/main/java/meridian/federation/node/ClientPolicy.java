@@ -68,6 +68,8 @@ final class ClientPolicy implements RequestAuthorizer {
       case ClientMessage.Resolve resolve -> invalidId(resolve.token().txn());
       case ClientMessage.Read read when read.mode() == Reading.Mode.NOW ->
           unsupported("reads by the clock", "use a strict read");
+      case ClientMessage.OfStages _ ->
+          unsupported("transactions beyond the limits of one commit", "split the transaction");
       case ClientMessage.FeedRequest _ ->
           unsupported("change feeds", "use a watch, and resume it from its token");
       case ClientMessage.ChangeAccess _ ->

@@ -94,7 +94,8 @@ public final class FederatedSimulation {
                 chance.percent(40),
                 false,
                 chance.percent(30),
-                /* hasLocks= */ false));
+                /* hasLocks= */ false,
+/* hasTinyBuffers= */ false));
     world.observe(chains);
     world.observe(votes);
   }

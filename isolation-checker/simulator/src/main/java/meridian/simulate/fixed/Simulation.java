@@ -1,5 +1,7 @@
 package meridian.simulate.fixed;
 
+import meridian.model.StageRequest;
+import meridian.simulate.workload.LargeTransactionWorkload;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -405,6 +407,7 @@ public final class Simulation {
                 QueueWorkload.NAME,
                 SimWatcher.WORKLOAD,
                 RangeDeletionWorkload.NAME,
+                LargeTransactionWorkload.NAME,
                 SingleKeyWorkload.NAME,
                 SqlWorkload.NAME))
         .toList();
@@ -425,6 +428,9 @@ public final class Simulation {
     }
     if (name.equals(SingleKeyWorkload.NAME)) {
       return List.of(new SingleKeyWorkload());
+    }
+    if (name.equals(LargeTransactionWorkload.NAME)) {
+      return List.of(new LargeTransactionWorkload());
     }
     if (name.equals(BookingWorkload.NAME)) {
       return List.of(new BookingWorkload());
@@ -552,6 +558,7 @@ public final class Simulation {
               Optional.of("the store cannot be read")
                   .filter(any -> phases.currentScript().equals(read)));
     }
+    await(RECOVERY + 1_000 * StageRequest.LEASE_MILLIS, oracles.replicas()::openStage);
     awaitEqualReplicas();
     await(RECOVERY, this::pendingWork);
     awaitCollection();

@@ -1,5 +1,6 @@
 package meridian.simulate.oracle;
 
+import meridian.model.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,7 @@ public final class Oracles {
   private final IsolationOracle isolationOracle = new IsolationOracle(versions, losses);
   private final WatchOracle watches = new WatchOracle(versions);
   private final OutcomeOracle outcomes;
+  private final StageExpander stages = new StageExpander();
   private final LeaderlessVoteOracle leaderlessVotes;
   private final ChosenLogOracle chosenLog;
   private final ReplicaStateOracle replicas;
@@ -82,7 +84,10 @@ public final class Oracles {
   }
 
   private void record(ShardId shard, LogEntry entry) {
-    Chosen chosen = new Chosen(shard, entry);
+    Chosen chosen = new Chosen(shard, stages.expanded(entry));
+    if (entry.command() instanceof Command.Yes vote && Write.staged(vote.part().writes()).isPresent()) {
+      world.tally().count("vote on a stage");
+    }
     entries.add(chosen);
     outcomes.chosen(shard, entry);
     leaderlessVotes.chosen(shard, entry);

@@ -1,5 +1,6 @@
 package meridian.simulate.oracle;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -222,6 +223,19 @@ public final class ReplicaStateOracle implements Observer {
         .map(replica -> replica.participant().undecided() + " in " + replica.shard().id())
         .findFirst()
         .or(() -> all().stream().flatMap(replica -> leaderlessLocks(replica).stream()).findFirst());
+  }
+
+  /// Describes a stage that a leader has neither dropped nor installed.
+  public Optional<String> openStage() {
+    return all().stream()
+        .filter(one -> one.replica().leader().isPresent())
+        .flatMap(ReplicaStateOracle::stages)
+        .findFirst();
+  }
+
+  private static Stream<String> stages(ShardReplica replica) {
+    return replica.shardState().stages().all().stream()
+        .map(stage -> "%s in %s on %s".formatted(stage, replica.shard().id(), replica.group().self()));
   }
 
   private static Optional<String> leaderlessLocks(ShardReplica replica) {

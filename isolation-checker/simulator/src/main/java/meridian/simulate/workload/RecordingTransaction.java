@@ -15,7 +15,6 @@ import meridian.txn.Attempt;
 import meridian.txn.CallbackResult;
 import meridian.txn.Entry;
 import meridian.txn.Reading;
-import meridian.txn.Scan;
 import meridian.txn.Stretch;
 
 /// One attempt of a workload's transaction, which records its reads and writes for the history.
@@ -37,6 +36,7 @@ public final class RecordingTransaction {
     this.attempt = attempt;
     this.locks = locks;
     this.committer = committer;
+    attempt.overflow().allow();
   }
 
   /// Returns the underlying attempt, for operations that are not recorded in the history.
@@ -61,17 +61,14 @@ public final class RecordingTransaction {
 
   /// Reads registers, all in one request.
   void readAll(List<Key> keys, Runnable then) {
-    attempt.getAll(
-        keys,
-        answer ->
-            whenOk(
-                answer,
-                entries -> {
-                  for (int i = 0; i < keys.size(); i++) {
-                    ops.add(new Op.Read(keys.get(i), entries.get(i).map(e -> e.value().toUtf8())));
-                  }
-                  then.run();
-                }));
+    this.<List<Optional<Entry>>>read(
+        answer -> attempt.getAll(keys, answer),
+        entries -> {
+          for (int i = 0; i < keys.size(); i++) {
+            ops.add(new Op.Read(keys.get(i), entries.get(i).map(e -> e.value().toUtf8())));
+          }
+          then.run();
+        });
   }
 
   /// Sets a register.
@@ -124,16 +121,14 @@ public final class RecordingTransaction {
   /// Reads the registers of a range. A positive limit selects the first rows, or the last in
   /// reverse.
   void scan(KeyRange range, int limit, boolean reverse, Consumer<List<Entry>> then) {
-    Scan scan = attempt.scan(range, limit, reverse);
-    attempt.rows(
-        scan,
-        answer ->
-            whenOk(
-                answer,
-                rows -> {
-                  note(range, limit, reverse, rows);
-                  then.accept(rows);
-                }));
+    scanUnrecorded(
+        range,
+        limit,
+        reverse,
+        rows -> {
+          note(range, limit, reverse, rows);
+          then.accept(rows);
+        });
   }
 
   private void note(KeyRange range, int limit, boolean reverse, List<Entry> rows) {
@@ -150,18 +145,22 @@ public final class RecordingTransaction {
   /// Reads a range without recording it in the history, for workloads that check the result
   /// themselves.
   void readUnrecorded(KeyRange range, Consumer<List<Entry>> then) {
-    attempt.rows(attempt.scan(range, 0, false), answer -> whenOk(answer, then));
+    scanUnrecorded(range, 0, false, then);
+  }
+
+  void scanUnrecorded(KeyRange range, int limit, boolean reverse, Consumer<List<Entry>> then) {
+    read(answer -> attempt.rows(attempt.scan(range, limit, reverse), answer), then);
   }
 
   void stretchUnrecorded(Reading.Range range, Consumer<Stretch> then) {
-    attempt.stretch(range, answer -> whenOk(answer, then));
+    read(answer -> attempt.stretch(range, answer), then);
   }
 
   public void readAllUnrecorded(List<Key> keys, Consumer<List<Optional<Entry>>> then) {
     if (locks) {
-      attempt.getAllForUpdate(keys, answer -> whenOk(answer, then));
+      read(answer -> attempt.getAllForUpdate(keys, answer), then);
     } else {
-      attempt.getAll(keys, answer -> whenOk(answer, then));
+      read(answer -> attempt.getAll(keys, answer), then);
     }
   }
 
@@ -191,6 +190,16 @@ public final class RecordingTransaction {
 
   void rollback() {
     attempt.rollback();
+  }
+
+  /// Continues once the buffer has room.
+  void whenRoom(Runnable then) {
+    this.<Boolean>read(answer -> answer.accept(new CallbackResult.Ok<>(true)), _ -> then.run());
+  }
+
+  private <T> void read(Consumer<Consumer<CallbackResult<T>>> operation, Consumer<T> then) {
+    Consumer<CallbackResult<T>> answered = answer -> whenOk(answer, then);
+    attempt.overflow().whenRoom(() -> operation.accept(answered), answered);
   }
 
   private <T> void whenOk(CallbackResult<T> answer, Consumer<T> then) {

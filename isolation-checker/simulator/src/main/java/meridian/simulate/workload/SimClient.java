@@ -66,7 +66,8 @@ public final class SimClient implements Node {
       boolean mixesLevels,
       boolean readsByClock,
       boolean isImpatient,
-      boolean hasLocks) {
+      boolean hasLocks,
+      boolean hasTinyBuffers) {
     /// Creates the context of a cluster's clients.
     public static SharedContext of(
         SimulatedCluster cluster,
@@ -85,7 +86,9 @@ public final class SimClient implements Node {
           mixesLevels,
           cluster.plan().clocks().isKnown(),
           cluster.has(DisruptionKind.IMPATIENT_CLIENTS),
-          true);
+          true,
+          cluster.world().seed() / SEEDS_PER_STRETCH % 4 == 1
+              || workloads.getFirst() instanceof LargeTransactionWorkload);
     }
   }
 
@@ -93,6 +96,9 @@ public final class SimClient implements Node {
   public static final class Tokens {
     private Timestamp left = Timestamp.ZERO;
   }
+
+  /// The clients have tiny buffers in every fourth stretch of seeds, beginning with the second.
+  private static final long SEEDS_PER_STRETCH = 1_000_000;
 
   private static final long TIMEOUT_MICROS_MIN = 1_000_000;
   private static final long TIMEOUT_MICROS_MAX = 8_000_000;
@@ -178,8 +184,13 @@ public final class SimClient implements Node {
       SharedContext context,
       SeededRandom ofProcess,
       boolean runsErrands) {
-    this.session =
-        new Session(SessionConfig.of(coordinators.size()), name, ofProcess.split("session"));
+    SessionConfig config = SessionConfig.of(coordinators.size());
+    if (context.hasTinyBuffers()) {
+      // A SQL statement that locks rows must fit.
+      List<Integer> sizes = workload instanceof SqlWorkload ? List.of(16, 24) : List.of(1, 1, 2, 4);
+      config = config.withBufferKeys(ofProcess.split("buffer").pick(sizes));
+    }
+    this.session = new Session(config, name, ofProcess.split("session"));
     this.sql = new SqlClient(session);
     this.name = name;
     this.coordinators = List.copyOf(coordinators);
@@ -625,8 +636,8 @@ public final class SimClient implements Node {
                 trial.options().reads() == TxnOptions.Reads.NOW,
                 attempt.snapshot(),
                 ts,
-                buffer.seen(),
-                buffer.tallied(),
+                attempt.overflow().isStaged() ? List.of() : buffer.seen(),
+attempt.overflow().isStaged() ? List.of() : buffer.tallied(),
                 buffer.writes()));
     floor = Timestamp.max(floor, ts.orElse(Timestamp.ZERO));
     if (!buffer.seen().isEmpty() || !buffer.tallied().isEmpty()) {

@@ -103,6 +103,7 @@ public final class FakeCoordinator {
       case Read read -> read(read, clock);
       case ClientMessage.Poll poll -> unsupported(poll, clock);
       case ClientMessage.KeepTurns keep -> throw new AssertionError("turns were not announced");
+      case ClientMessage.OfStages _ -> throw new AssertionError("stages were not announced");
       case KeepSnapshot keep -> answer(new Hello(keep.id()), nowMicros);
       case Commit commit when !Write.deletedRanges(commit.writes()).isEmpty() ->
           new Refused(
