@@ -118,7 +118,15 @@ public final class HorizonTracker {
   Command.Collect collect(
       Timestamp watermark, SortedMap<ShardId, Timestamp> resolved, Timestamp clock, Now now) {
     keepAllIfCutOff(now);
-    long before = now.monotonicMicros() - 1_000 * settings.txnMillisMax();
+    // A claim also keeps the slots of its time, against which a long transaction is validated.
+    // The samples' timestamps cannot tell that time while nothing commits.
+    long claimedMillis = clock.millis() - Timestamp.min(clock, claims.oldest(now)).millis();
+    long keptMillis =
+        Math.clamp(
+            claimedMillis,
+            settings.txnMillisMax(),
+            Math.max(settings.txnMillisMax(), Limits.TXN_LIFETIME_MILLIS_MAX));
+    long before = now.monotonicMicros() - 1_000 * keptMillis;
     Timestamp oldest = Timestamp.min(oldest(clock, now), protectedFrom);
     long slot = shardState.horizonSlot();
     long staged = shardState.stages().slotFirst(); // See rule L50.
