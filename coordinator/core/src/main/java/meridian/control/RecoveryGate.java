@@ -1,8 +1,5 @@
 package meridian.control;
 
-import meridian.model.KeyRange;
-import meridian.model.Observed;
-import meridian.model.ShardId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
@@ -16,8 +13,11 @@ import meridian.identity.Epoch;
 import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
+import meridian.model.KeyRange;
 import meridian.model.LostReceipts;
 import meridian.model.NodeId;
+import meridian.model.Observed;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Write;

@@ -1,7 +1,5 @@
 package meridian.coordinate;
 
-import meridian.model.ErrorReason;
-import meridian.coordinate.commit.StageRelay;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +20,7 @@ import meridian.coordinate.commit.EpochMark;
 import meridian.coordinate.commit.Failover;
 import meridian.coordinate.commit.LoadShedder;
 import meridian.coordinate.commit.RangeDeletionChecks;
+import meridian.coordinate.commit.StageRelay;
 import meridian.coordinate.commit.VoteCollector;
 import meridian.coordinate.commit.VoteRequester;
 import meridian.coordinate.program.ProgramHandler;
@@ -39,6 +38,7 @@ import meridian.coordinate.routing.ReplicaProber;
 import meridian.coordinate.routing.Router;
 import meridian.coordinate.routing.UnreachableShards;
 import meridian.model.Complaint;
+import meridian.model.ErrorReason;
 import meridian.model.Hlc;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -224,7 +224,11 @@ public final class Coordinator implements Node {
 
   /// Returns the number of transactions, programs and reads in flight.
   public int inFlight() {
-    return batcher.waitingCount() + commits.inFlight() + programs.inFlight() + fetches.inFlight() + stages.inFlight();
+    return batcher.waitingCount()
+        + commits.inFlight()
+        + programs.inFlight()
+        + fetches.inFlight()
+        + stages.inFlight();
   }
 
   /// Whether no client awaits a reply and no shard awaits a decision.
@@ -519,7 +523,8 @@ public final class Coordinator implements Node {
       return Optional.empty();
     }
     if (isFederated || client.equals(NodeId.DIRECTORY_CLIENT)) {
-      return Optional.of(Complaint.overLimit("a transaction must fit into one commit here: split it"));
+      return Optional.of(
+          Complaint.overLimit("a transaction must fit into one commit here: split it"));
     }
     return isInUse.test(Feature.NEWEST_VERSION)
         ? Optional.empty()

@@ -1,6 +1,5 @@
 package meridian.rights;
 
-import meridian.model.StageRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import meridian.model.KeyRange;
 import meridian.model.LeaseSpace;
 import meridian.model.RefusalDetail;
 import meridian.model.SqlSpace;
+import meridian.model.StageRequest;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
 import meridian.model.WriteBlock;
@@ -188,7 +188,11 @@ public final class RightsChecker {
       return Optional.empty();
     }
     // A receipt's span may include other keys than those of its blocks, which have been checked.
-    return complaint(user, Right.WRITE, writes, write -> write instanceof Write.Staged ? KeyRange.NONE : write.keys())
+    return complaint(
+            user,
+            Right.WRITE,
+            writes,
+            write -> write instanceof Write.Staged ? KeyRange.NONE : write.keys())
         .or(() -> LeaseRights.complaint(user, writes).flatMap(RightsChecker::denied));
   }
 }

@@ -51,11 +51,13 @@ class StagedTransactionTest {
       String expected = "a=new b=new c=new e=last f=last g=last s=new v=last x=old";
       assertEquals(expected, contents(tx));
       assertEquals(9, tx.scan(LETTERS).count());
-      assertEquals(key("v"), tx.scan(KeyRange.of(key("a"), key("x"))).reverse().limit(1).list().getFirst().key());
+      assertEquals(
+          key("v"),
+          tx.scan(KeyRange.of(key("a"), key("x"))).reverse().limit(1).list().getFirst().key());
       assertEquals(Optional.empty(), tx.getEntry(key("a")).orElseThrow().version());
-      assertEquals("b=old d=old t=old x=old", other.read(StagedTransactionTest::contents));
+      assertEquals("b=old d=old t=old x=old", other.transact(StagedTransactionTest::contents));
       tx.commit();
-      assertEquals(expected, other.read(StagedTransactionTest::contents));
+      assertEquals(expected, other.transact(StagedTransactionTest::contents));
     }
   }
 
@@ -73,7 +75,7 @@ class StagedTransactionTest {
       }
       tx.commit();
     }
-    assertEquals("a=1 b=1 c=1 s=1", other.read(StagedTransactionTest::contents));
+    assertEquals("a=1 b=1 c=1 s=1", other.transact(StagedTransactionTest::contents));
   }
 
   @Test
@@ -90,7 +92,7 @@ class StagedTransactionTest {
               return true;
             });
     assertEquals(1, result.attempts());
-    assertEquals("a=1 b=1 c=1 m=free x=old", other.read(StagedTransactionTest::contents));
+    assertEquals("a=1 b=1 c=1 m=free x=old", other.transact(StagedTransactionTest::contents));
   }
 
   @Test
@@ -136,7 +138,7 @@ class StagedTransactionTest {
     client.dropRequests(_ -> true);
     cluster.pass(StageRequest.LEASE_MILLIS + 2_000);
     assertFalse(hasStages());
-    assertEquals("", other.read(StagedTransactionTest::contents));
+    assertEquals("", other.transact(StagedTransactionTest::contents));
   }
 
   @Test
@@ -144,7 +146,8 @@ class StagedTransactionTest {
     try (OpenTransaction tx = db.begin()) {
       put(tx, "1", "a", "b", "c");
       assertEquals(Optional.empty(), tx.get(key("d")));
-      client.dropRequests(request -> request instanceof ClientMessage.ToStage m && m.shard().equals(LOW));
+      client.dropRequests(
+          request -> request instanceof ClientMessage.ToStage m && m.shard().equals(LOW));
       cluster.pass(StageRequest.LEASE_MILLIS + 2_000);
       other.transact(both -> put(both, "2", "d", "s"));
       assertThrows(RetriableException.class, () -> tx.get(key("s")));
@@ -162,12 +165,13 @@ class StagedTransactionTest {
             }
             client.editReplies(same -> same);
             return new ClientMessage.Located(
-                reply.id(), Loops.map(located.parts(), one -> new ClientMessage.Owned(LOW, one.keys())));
+                reply.id(),
+                Loops.map(located.parts(), one -> new ClientMessage.Owned(LOW, one.keys())));
           });
       put(tx, "2", "a", "s", "t", "d");
       tx.commit();
     }
-    assertEquals("a=2 b=1 c=1 d=2 s=2 t=2", other.read(StagedTransactionTest::contents));
+    assertEquals("a=2 b=1 c=1 d=2 s=2 t=2", other.transact(StagedTransactionTest::contents));
   }
 
   @Test
@@ -244,7 +248,7 @@ class StagedTransactionTest {
     assertFalse(hasStages());
     var ended = assertThrows(RetriableException.class, idle::commit);
     assertTrue(ended.toString().contains("idle for more than 60 seconds"), ended.toString());
-    assertEquals("a=3", other.read(StagedTransactionTest::contents));
+    assertEquals("a=3", other.transact(StagedTransactionTest::contents));
   }
 
   @Test
@@ -253,7 +257,12 @@ class StagedTransactionTest {
         request ->
             request instanceof ClientMessage.Commit m && m.isStaged()
                 ? new ClientMessage.Commit(
-                    m.id(), m.txn(), m.reads(), Loops.map(m.writes(), StagedTransactionTest::inLow), m.after(), m.timeoutMicros())
+                    m.id(),
+                    m.txn(),
+                    m.reads(),
+                    Loops.map(m.writes(), StagedTransactionTest::inLow),
+                    m.after(),
+                    m.timeoutMicros())
                 : request);
     try (OpenTransaction tx = db.withTimeout(Duration.ofSeconds(3)).begin()) {
       put(tx, "1", "a", "b", "s");

@@ -1,7 +1,5 @@
 package meridian.coordinate;
 
-import java.util.function.UnaryOperator;
-import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +11,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.assembly.NodeAssembly;
 import meridian.assembly.ServerNode;
@@ -246,7 +246,11 @@ final class VirtualCluster {
     if (client != null) {
       after(
           100,
-          () -> client.step(session -> session.onReply(0, client.replies.apply((ClientMessage.Reply) input.message()))));
+          () ->
+              client.step(
+                  session ->
+                      session.onReply(
+                          0, client.replies.apply((ClientMessage.Reply) input.message()))));
     } else if (servers.containsKey(to)) {
       after(to.equals(input.from()) ? 10 : ONE_WAY_MICROS, () -> turn(to, input));
     }
@@ -264,7 +268,8 @@ final class VirtualCluster {
     private Client(NodeId server, int bufferKeys) {
       this.server = server;
       this.session =
-          new Session(SessionConfig.of(1).withBufferKeys(bufferKeys), id.number(), new Random(id.number()));
+          new Session(
+              SessionConfig.of(1).withBufferKeys(bufferKeys), id.number(), new Random(id.number()));
     }
 
     void dropRequests(Predicate<ClientMessage.Request> selected) {
@@ -292,7 +297,11 @@ final class VirtualCluster {
           case SessionOutput.Send send when isDropped.test(send.request()) -> {}
           case SessionOutput.Send send ->
               after(
-                  100, () -> turn(server, new Input.Deliver(id, ClockStamp.NONE, requests.apply(send.request()))));
+                  100,
+                  () ->
+                      turn(
+                          server,
+                          new Input.Deliver(id, ClockStamp.NONE, requests.apply(send.request()))));
           case SessionOutput.Open _ -> after(100, () -> step(any -> any.onUp(0)));
         }
       }

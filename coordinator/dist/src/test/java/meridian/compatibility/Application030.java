@@ -376,9 +376,7 @@ final class Application030 {
     try (var sql = postgres(ROOT);
         var adaSql = postgres(ADA)) {
       SqlAnswers.compare(sql, "postgres", ANSWERS);
-      for (String setting :
-          List.of(
-              "meridian.reads = 'stale 5s'", "meridian.replay = off", "meridian.copy = pieces")) {
+      for (String setting : List.of("meridian.reads = 'stale 5s'", "meridian.replay = off")) {
         sql.run("set " + setting);
       }
       check(

@@ -275,7 +275,6 @@ class ResidencyTest {
           "analyze p",
           "create index on p(email, n)",
           "alter table p alter column n type numeric(9, 1)",
-          "set meridian.large_changes = pieces",
           "update p set n = n + 1",
           "check table p",
           "truncate p",

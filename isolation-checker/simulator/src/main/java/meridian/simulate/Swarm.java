@@ -1,6 +1,5 @@
 package meridian.simulate;
 
-import meridian.simulate.workload.LargeTransactionWorkload;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -11,6 +10,7 @@ import meridian.simulate.report.Summary;
 import meridian.simulate.workload.BookingWorkload;
 import meridian.simulate.workload.ChurnWorkload;
 import meridian.simulate.workload.ExpiryWorkload;
+import meridian.simulate.workload.LargeTransactionWorkload;
 import meridian.simulate.workload.LockWorkload;
 import meridian.simulate.workload.MixedLoad;
 import meridian.simulate.workload.RangeDeletionWorkload;

@@ -54,7 +54,10 @@ public final class LearnerReads {
         }
         yield Optional.empty();
       }
-      case ClientMessage.Commit _, ClientMessage.Execute _, ClientMessage.KeepTurns _, ClientMessage.OfStages _ ->
+      case ClientMessage.Commit _,
+          ClientMessage.Execute _,
+          ClientMessage.KeepTurns _,
+          ClientMessage.OfStages _ ->
           Optional.of(
               refuse(
                   request,

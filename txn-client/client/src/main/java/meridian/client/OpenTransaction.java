@@ -1,12 +1,12 @@
 package meridian.client;
 
-import java.util.function.Supplier;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.txn.Attempt;
 
 /// A transaction that the caller explicitly commits or rolls back. It is not retried: after a
-/// conflict, begin a new one. Closing an uncommitted transaction rolls it back, and so
-/// does a minute without an operation.
+/// conflict, begin a new one. Closing an uncommitted transaction rolls it back, and so does a
+/// minute without an operation.
 ///
 /// At the serializable levels it reads one snapshot with every commit that was acknowledged before
 /// it began, so its results are right without a commit. A read that cannot keep that promise throws

@@ -1,6 +1,5 @@
 package meridian.client;
 
-import meridian.txn.Overflow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import meridian.txn.Entry;
 import meridian.txn.InvalidRequest;
 import meridian.txn.LeaseOperations;
 import meridian.txn.LockClaim;
+import meridian.txn.Overflow;
 
 /// A transaction in progress. Its reads reflect its own writes, and its writes become visible
 /// atomically when it commits. Writing a key that Meridian reserves for SQL tables, leases or
@@ -31,8 +31,8 @@ import meridian.txn.LockClaim;
 /// throws.
 ///
 /// A transaction may have any size. Beyond 10 MiB or 100,000 keys, it sends its reads and writes to
-/// the cluster as it goes, and other transactions cannot write those keys until it ends. It may then
-/// last an hour, and the connection's timeout applies to each operation.
+/// the cluster as it goes, and other transactions cannot write those keys until it ends. It may
+/// then last an hour, and the connection's timeout applies to each operation.
 ///
 /// If inconsistent reads could make the body loop or allocate without bound, use
 /// [meridian.model.Isolation#SNAPSHOT], which performs all reads at one timestamp.

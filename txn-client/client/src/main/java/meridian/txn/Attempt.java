@@ -152,7 +152,10 @@ public final class Attempt {
   RuntimeException whyUnusable() {
     return isOver
         ? new InvalidRequest(TOO_LATE)
-        : overflow.failure().map(StageCalls.Failure::error).orElseGet(() -> new AttemptAbortedException(doom.orElseThrow()));
+        : overflow
+            .failure()
+            .map(StageCalls.Failure::error)
+            .orElseGet(() -> new AttemptAbortedException(doom.orElseThrow()));
   }
 
   /// Makes further reads go to the leaders, and returns whether the earlier ones read a snapshot.
@@ -646,13 +649,14 @@ public final class Attempt {
         return;
       }
       if (!ranges.isEmpty() && doom.isEmpty()) {
-        start(ranges, taker, () -> fetchMissing(missing, taker, found, then), why -> then.accept(failed(why)));
+        start(
+            ranges,
+            taker,
+            () -> fetchMissing(missing, taker, found, then),
+            why -> then.accept(failed(why)));
         return;
       }
-      answer =
-          ranges.isEmpty()
-              ? new CallbackResult.Ok<>(found.get())
-              : failed(whyUnusable());
+      answer = ranges.isEmpty() ? new CallbackResult.Ok<>(found.get()) : failed(whyUnusable());
     } catch (InvalidRequest wrong) {
       answer = failed(wrong);
     }
@@ -660,7 +664,10 @@ public final class Attempt {
   }
 
   private void start(
-      List<Reading.Range> ranges, Optional<Consumer<Reading.Page>> taker, Runnable whenDone, Consumer<RuntimeException> whenFailed) {
+      List<Reading.Range> ranges,
+      Optional<Consumer<Reading.Page>> taker,
+      Runnable whenDone,
+      Consumer<RuntimeException> whenFailed) {
     var fetch = new Fetch(ranges, taker, whenDone, whenFailed);
     overflow.reads().ifPresent(staged -> fetch.ranges.replaceAll(staged::withRowsIfWritten));
     if (overflow.holdsReads() && ranges.getFirst().projection() != Projection.Plain.SIZES) {

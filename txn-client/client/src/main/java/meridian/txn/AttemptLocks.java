@@ -239,7 +239,10 @@ final class AttemptLocks {
         changed.add(key);
       }
       noteVersion(page, lastRead.orElseThrow(), terms);
-      if (attempt.readsLatest() && !attempt.overflow().holdsReads() && read.at(key).isEmpty() && run.turns().held().contains(key)) {
+      if (attempt.readsLatest()
+          && !attempt.overflow().holdsReads()
+          && read.at(key).isEmpty()
+          && run.turns().held().contains(key)) {
         attempt.keep(page);
       }
     }

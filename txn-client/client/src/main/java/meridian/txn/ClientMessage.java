@@ -1,8 +1,5 @@
 package meridian.txn;
 
-import meridian.model.StageRequest;
-import meridian.model.StageAnswer;
-import meridian.model.Loops;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,6 +15,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Observed;
@@ -25,6 +23,8 @@ import meridian.model.Outcome;
 import meridian.model.RefusalDetail;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
+import meridian.model.StageAnswer;
+import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.WatchSpec;

@@ -41,7 +41,8 @@ public final class CommitWindow {
   public static boolean isSheddable(ClientMessage.Request request) {
     if (request instanceof ClientMessage.Commit commit) {
       return commit.writes().isEmpty()
-          || (!commit.isStaged() && Loops.any(commit.writes(), write -> !LeaseSpace.contains(write.key())));
+          || (!commit.isStaged()
+              && Loops.any(commit.writes(), write -> !LeaseSpace.contains(write.key())));
     }
     return request instanceof ClientMessage.Execute;
   }

@@ -12,8 +12,8 @@ import meridian.txn.ClientMessage.ShardRead;
 ///
 /// - If the commit still fits into one message, the rows that were read are *evicted*. The commit
 ///   validates their ranges, and nobody else is affected.
-/// - Otherwise the reads and writes go to [Stages], which lock them. From then on, the attempt holds
-///   each range before it reads it.
+/// - Otherwise the reads and writes go to [Stages], which lock them. From then on, the attempt
+///   holds each range before it reads it.
 ///
 /// Callers need exclusive access to the session.
 public final class Overflow {
@@ -112,8 +112,7 @@ public final class Overflow {
 
   /// Whether [#whenRoom] has anything to do.
   public boolean isFull() {
-    return isAllowed
-        && (buffer.isOverfull() || needsVersion() || failure().isPresent());
+    return isAllowed && (buffer.isOverfull() || needsVersion() || failure().isPresent());
   }
 
   /// Runs an action once the buffer has room.
@@ -128,7 +127,8 @@ public final class Overflow {
     } else if (needsVersion()) {
       // The cluster's upgrade may have been finished since the connection was opened.
       hasAskedForVersion = true;
-      run.session().askIsUpgraded(run.dueMicros() - run.nowMicros(), _ -> resume(action, whenFailed));
+      run.session()
+          .askIsUpgraded(run.dueMicros() - run.nowMicros(), _ -> resume(action, whenFailed));
     } else if (isPaused) {
       fail.accept(InvalidRequest.transactionTooLarge("the statement is too large for the buffer"));
     } else if (staged.isEmpty() && (buffer.isReadOnly() || buffer.fitsOneCommit())) {
@@ -171,9 +171,10 @@ public final class Overflow {
   /// Reports once the stages have validated all reads so far.
   public void validateStaged(Consumer<CallbackResult<Boolean>> then) {
     stageReads();
-    stages().whenStored(
-        () -> then.accept(new CallbackResult.Ok<>(true)),
-        why -> then.accept(new CallbackResult.Failed<>(why)));
+    stages()
+        .whenStored(
+            () -> then.accept(new CallbackResult.Ok<>(true)),
+            why -> then.accept(new CallbackResult.Failed<>(why)));
   }
 
   public Savepoint savepoint() {

@@ -92,7 +92,8 @@ public final class Reading {
     }
 
     Entry entry() {
-      return new Entry(key, value, version.equals(UNCOMMITTED) ? Optional.empty() : Optional.of(version));
+      return new Entry(
+          key, value, version.equals(UNCOMMITTED) ? Optional.empty() : Optional.of(version));
     }
   }
 

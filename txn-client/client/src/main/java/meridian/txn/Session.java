@@ -192,7 +192,8 @@ public final class Session {
         }
         isOnCluster |= welcome.knowsTurns();
         hasStages |=
-            welcome.knowsTurns() && welcome.clusterVersion() >= ClientMessage.Welcome.NEWEST_VERSION;
+            welcome.knowsTurns()
+                && welcome.clusterVersion() >= ClientMessage.Welcome.NEWEST_VERSION;
         onWelcome(endpoint, welcome);
       }
       case ClientMessage.ReadDone done -> {
@@ -677,7 +678,8 @@ public final class Session {
     if (isOnFederation()) {
       return Optional.of(", since a federation has no larger transactions");
     }
-    return Optional.of(isOnCluster ? ", or lift the limit with `meridian admin upgrade finish`" : "");
+    return Optional.of(
+        isOnCluster ? ", or lift the limit with `meridian admin upgrade finish`" : "");
   }
 
   boolean awaitsUpgrade() {

@@ -1,7 +1,7 @@
 package meridian.txn;
 
-import meridian.model.StageRequest;
 import meridian.model.Limits;
+import meridian.model.StageRequest;
 
 /// The timeouts and backoffs of a session. All times are in microseconds.
 ///
@@ -35,13 +35,31 @@ public record SessionConfig(
   /// Returns the defaults, which suit wide-area networks.
   public static SessionConfig of(int endpoints) {
     return new SessionConfig(
-        endpoints, 1_500_000, 6_000_000, 500_000, 100_000, 5_000_000, 4_000, 500_000, 750_000, Limits.TXN_KEYS_MAX);
+        endpoints,
+        1_500_000,
+        6_000_000,
+        500_000,
+        100_000,
+        5_000_000,
+        4_000,
+        500_000,
+        750_000,
+        Limits.TXN_KEYS_MAX);
   }
 
   /// Returns a copy with a smaller buffer, so that a test can stage small transactions.
   public SessionConfig withBufferKeys(int count) {
     return new SessionConfig(
-        endpoints, resendMicros, resendMicrosMax, connectMicros, reopenMicros, reopenMicrosMax, retryMicros, retryMicrosMax, graceMicros, count);
+        endpoints,
+        resendMicros,
+        resendMicrosMax,
+        connectMicros,
+        reopenMicros,
+        reopenMicrosMax,
+        retryMicros,
+        retryMicrosMax,
+        graceMicros,
+        count);
   }
 
   /// The most keys and ranges in one block of a stage.

@@ -1,6 +1,7 @@
 package meridian.txn;
 
 import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +143,10 @@ final class Stage {
   }
 
   private void sendUnsent() {
-    while (!unsent.isEmpty() && !isRollingBack && sent.size() < StageRequest.WINDOW_BLOCKS && all.isOpen()) {
+    while (!unsent.isEmpty()
+        && !isRollingBack
+        && sent.size() < StageRequest.WINDOW_BLOCKS
+        && all.isOpen()) {
       StageContent block = unsent.remove();
       List<Observed> reads = new ArrayList<>();
       block.reads().forEach(read -> reads.add(read.observed()));

@@ -154,7 +154,8 @@ final class StageCalls {
                   new InvalidRequest(refused)));
         }
         case RESOURCE_EXHAUSTED -> fail(refused.asOverload());
-        case UNAVAILABLE, DEADLINE_EXCEEDED -> fail(AbortReason.of(Kind.DEADLINE, refused.message()));
+        case UNAVAILABLE, DEADLINE_EXCEEDED ->
+            fail(AbortReason.of(Kind.DEADLINE, refused.message()));
         case CLOCK_SKEW -> fail(AbortReason.of(Kind.CLOCK_SKEW, refused.message()));
         case TOO_OLD -> fail(AbortReason.of(Kind.TOO_OLD, refused.message()));
       }

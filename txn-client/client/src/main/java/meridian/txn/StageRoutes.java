@@ -97,13 +97,15 @@ final class StageRoutes {
         return Optional.empty();
       }
       parts.add(new Owned(owner.get().shard(), left.intersect(owner.get().keys())));
-      left = owner.get().keys().end().map(end -> new KeyRange(end, range.end())).orElse(KeyRange.NONE);
+      left =
+          owner.get().keys().end().map(end -> new KeyRange(end, range.end())).orElse(KeyRange.NONE);
     }
     return Optional.of(parts);
   }
 
   private static KeyRange hull(KeyRange one, KeyRange other) {
     Key start = one.start().compareTo(other.start()) <= 0 ? one.start() : other.start();
-    return new KeyRange(start, other.end().filter(one::isBelowEnd).isPresent() ? one.end() : other.end());
+    return new KeyRange(
+        start, other.end().filter(one::isBelowEnd).isPresent() ? one.end() : other.end());
   }
 }

@@ -102,13 +102,16 @@ final class StagedCommit implements OperationHandle, CommitTracker.Listener {
       return;
     }
     SessionConfig config = session.config();
-    long waitMicros = SessionConfig.doubled(config.retryMicros(), retries++, config.retryMicrosMax());
+    long waitMicros =
+        SessionConfig.doubled(config.retryMicros(), retries++, config.retryMicrosMax());
     List.copyOf(stages.all()).forEach(Stage::renew); // The cause may be that a stage is gone.
     var _ =
         session
             .requests()
             .timers()
-            .after(session.requests().jittered(waitMicros), () -> stages.whenStored(this::commit, _ -> fail()));
+            .after(
+                session.requests().jittered(waitMicros),
+                () -> stages.whenStored(this::commit, _ -> fail()));
   }
 
   private TxnEnd committed(Optional<Timestamp> ts) {
@@ -116,7 +119,8 @@ final class StagedCommit implements OperationHandle, CommitTracker.Listener {
   }
 
   private void fail() {
-    finish(stages.failure().<TxnEnd>map(StageCalls.Failure::end).orElseGet(TxnRetryLoop::interrupted));
+    finish(
+        stages.failure().<TxnEnd>map(StageCalls.Failure::end).orElseGet(TxnRetryLoop::interrupted));
   }
 
   private void finish(TxnEnd end) {

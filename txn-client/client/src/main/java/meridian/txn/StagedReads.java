@@ -157,7 +157,8 @@ final class StagedReads {
     private final List<Slot> slots = new ArrayList<>();
     private int unanswered;
 
-    Overlay(List<Reading.Range> ranges, List<RangeResult> results, Consumer<List<RangeResult>> then) {
+    Overlay(
+        List<Reading.Range> ranges, List<RangeResult> results, Consumer<List<RangeResult>> then) {
       this.results = results;
       this.then = then;
       for (int i = 0; i < results.size(); i++) {
@@ -257,6 +258,7 @@ final class StagedReads {
       }
     }
     List<Row> ordered = List.copyOf((slot.asked.reverse() ? rows.descendingMap() : rows).values());
-    return new Page(page.shard(), page.generation(), page.slot(), page.covered(), ordered, page.rest());
+    return new Page(
+        page.shard(), page.generation(), page.slot(), page.covered(), ordered, page.rest());
   }
 }

@@ -124,7 +124,8 @@ final class Stages {
   }
 
   /// Asks a coordinator whether the user may still write some keys.
-  void checkRights(List<KeyRange> written, Runnable whenAllowed, Consumer<RuntimeException> whenFailed) {
+  void checkRights(
+      List<KeyRange> written, Runnable whenAllowed, Consumer<RuntimeException> whenFailed) {
     if (isOpen && !written.isEmpty()) {
       isLocating = true;
       var _ =
@@ -210,7 +211,9 @@ final class Stages {
   }
 
   RuntimeException error() {
-    return failure.map(StageCalls.Failure::error).orElseGet(() -> new InvalidRequest(Attempt.TOO_LATE));
+    return failure
+        .map(StageCalls.Failure::error)
+        .orElseGet(() -> new InvalidRequest(Attempt.TOO_LATE));
   }
 
   // --- for the single stages ---
@@ -276,11 +279,13 @@ final class Stages {
 
   /// Whether all leases are known to last. If not, renews them, and limits the wait for that.
   private boolean areConfirmed() {
-    List<Stage> doubtful = all().stream().filter(one -> !one.isConfirmedAt(timers.nowMicros())).toList();
+    List<Stage> doubtful =
+        all().stream().filter(one -> !one.isConfirmedAt(timers.nowMicros())).toList();
     if (!doubtful.isEmpty() && confirmation.equals(Timers.Timer.NONE)) {
       String why = "no shard confirmed in time that it still holds the transaction's locks";
       confirmation =
-          timers.at(run.dueMicros(), () -> calls.fail(AbortReason.of(AbortReason.Kind.DEADLINE, why)));
+          timers.at(
+              run.dueMicros(), () -> calls.fail(AbortReason.of(AbortReason.Kind.DEADLINE, why)));
     }
     doubtful.forEach(Stage::renew);
     return doubtful.isEmpty();
@@ -327,8 +332,10 @@ final class Stages {
 
   private void append(ShardId shard, StageContent content) {
     // A block names one generation. Two would prove a rebuild between the reads (rule N39).
-    if (Loops.any(content.reads(), read -> read.generation() != content.reads().getFirst().generation())) {
-      calls.fail(AbortReason.of(AbortReason.Kind.TOO_OLD, shard + " was rebuilt meanwhile: run it again"));
+    if (Loops.any(
+        content.reads(), read -> read.generation() != content.reads().getFirst().generation())) {
+      calls.fail(
+          AbortReason.of(AbortReason.Kind.TOO_OLD, shard + " was rebuilt meanwhile: run it again"));
     }
     if (isOpen) {
       run.session().stageHolders().add(this);

@@ -1,6 +1,5 @@
 package meridian.txn;
 
-import java.util.function.Supplier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.model.Complaint;
 import meridian.model.Digest;
@@ -328,7 +328,10 @@ public final class TxnBuffer {
   /// Returns the read set for a commit, in key order.
   public List<ClientMessage.ShardRead> reads() {
     List<ClientMessage.ShardRead> reads = coverage.reads();
-    if (!existenceChecks.isEmpty() || !gapChecks.isEmpty() || !tallied.isEmpty() || evicted.isPresent()) {
+    if (!existenceChecks.isEmpty()
+        || !gapChecks.isEmpty()
+        || !tallied.isEmpty()
+        || evicted.isPresent()) {
       tallied.forEach(read -> reads.add(read.read()));
       evicted.ifPresent(earlier -> reads.addAll(earlier.reads()));
       gapChecks.forEach(check -> reads.add(readOf(check.page())));
@@ -364,7 +367,8 @@ public final class TxnBuffer {
     return coverage.size() > 0
         || !existenceChecks.isEmpty()
         || !gapChecks.isEmpty()
-        || !tallied.isEmpty() || evicted.isPresent();
+        || !tallied.isEmpty()
+        || evicted.isPresent();
   }
 
   /// Whether the commit validates or writes a key, so that the key's shard takes part in it.
@@ -528,7 +532,12 @@ public final class TxnBuffer {
     writes = taken.byKey();
     deleted = taken.deleted();
     replaced = taken.replaced();
-    highestWritten = replaced.stream().map(Replaced::key).reduce(writes.isEmpty() ? Key.EMPTY : writes.lastKey(), (a, b) -> a.compareTo(b) > 0 ? a : b);
+    highestWritten =
+        replaced.stream()
+            .map(Replaced::key)
+            .reduce(
+                writes.isEmpty() ? Key.EMPTY : writes.lastKey(),
+                (a, b) -> a.compareTo(b) > 0 ? a : b);
     bytesWritten = deleted.sizeBytes() + writes.values().stream().mapToLong(Write::sizeBytes).sum();
     bytesReplaced = Loops.sum(replaced, Replaced::sizeBytes);
   }
@@ -582,8 +591,7 @@ public final class TxnBuffer {
   private Optional<Entry> overlay(Key key, Optional<Row> row) {
     Write own = written(key);
     if (own == null) {
-      return row.filter(read -> !deleted.contains(key))
-          .map(Row::entry);
+      return row.filter(read -> !deleted.contains(key)).map(Row::entry);
     }
     return switch (own) {
       case Write.Put put -> Optional.of(new Entry(key, put.value(), Optional.empty()));

@@ -64,7 +64,8 @@ public record TxnOptions(
         Integer.MAX_VALUE,
         Reads.VALIDATED,
         Isolation.STRICT_SERIALIZABLE,
-        Moment.OF_LATE, false);
+        Moment.OF_LATE,
+        false);
   }
 
   /// Returns a copy with the given timeout for each operation.
@@ -74,12 +75,14 @@ public record TxnOptions(
 
   /// Returns a copy with the given maximum number of attempts.
   public TxnOptions atMost(int attempts) {
-    return new TxnOptions(timeoutMicros, operationMicros, attempts, reads, isolation, moment, hasLifetime);
+    return new TxnOptions(
+        timeoutMicros, operationMicros, attempts, reads, isolation, moment, hasLifetime);
   }
 
   /// Returns a copy with the given read mode.
   public TxnOptions reading(Reads other) {
-    return new TxnOptions(timeoutMicros, operationMicros, attemptsMax, other, isolation, moment, hasLifetime);
+    return new TxnOptions(
+        timeoutMicros, operationMicros, attemptsMax, other, isolation, moment, hasLifetime);
   }
 
   /// Returns a copy that reads a snapshot at the given point in time.
@@ -102,7 +105,8 @@ public record TxnOptions(
         attemptsMax,
         suited,
         level,
-        new Moment.Recent(Moment.SETTLED_MICROS, level != Isolation.PARALLEL_SNAPSHOT), hasLifetime);
+        new Moment.Recent(Moment.SETTLED_MICROS, level != Isolation.PARALLEL_SNAPSHOT),
+        hasLifetime);
   }
 
   private static void requireTime(long micros) {

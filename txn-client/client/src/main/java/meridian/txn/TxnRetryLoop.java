@@ -1,6 +1,5 @@
 package meridian.txn;
 
-import meridian.model.Limits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.Outcome;
 import meridian.model.RegionId;

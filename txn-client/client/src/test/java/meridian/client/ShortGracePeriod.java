@@ -20,7 +20,8 @@ final class ShortGracePeriod {
             defaults.reopenMicrosMax(),
             defaults.retryMicros(),
             defaults.retryMicrosMax(),
-            GRACE_MICROS, defaults.bufferKeysMax());
+            GRACE_MICROS,
+            defaults.bufferKeysMax());
     return Meridian.connect(transport, options, config, System::nanoTime);
   }
 }

@@ -817,7 +817,7 @@ class OnlineSchemaChangeTest {
   }
 
   private void sweep(Catalog catalog, int stepRows) {
-    var steps = new Steps(() -> {}, () -> {});
+    var steps = new Steps(() -> {});
     steps.setRows(stepRows);
     var _ =
         new DroppedDataSweeper(local.database().withReservedKeys(), steps, catalog)

@@ -177,7 +177,7 @@ class PlacedRowsTest {
             "update t set extra = n",
             "alter table t rename column home to region",
             "reindex table t",
-            "set meridian.large_changes = pieces; update t set n = id")) {
+            "update t set n = id")) {
       each(c, change);
       assertEquals(Set.of("eu"), store.holdersOf("of eu"), change);
       assertEquals("", problems(c, "t"), change);

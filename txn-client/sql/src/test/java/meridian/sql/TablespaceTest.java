@@ -191,12 +191,6 @@ class TablespaceTest {
                 "alter table t alter column n type numeric(9, 2)"));
     assertEquals("", problems(c, "t"));
     assertEquals("78.00", rows(c, "select sum(n) from t"));
-    each(c, "alter table t set tablespace us");
-    store.during(
-        "set meridian.large_changes = pieces; update t set n = n + 1",
-        1,
-        () -> each(other, "alter table t set tablespace eu"));
-    assertEquals("90.00", rows(c, "select sum(n) from t"));
   }
 
   @Test

@@ -337,10 +337,12 @@ public final class CommitAdmission {
   private static Optional<Complaint> complaintAboutReceipts(ClientMessage.Commit m) {
     boolean isValid =
         m.reads().isEmpty()
-            && !Loops.any(m.writes(), write -> !(write instanceof Write.Staged) || write.keys().isEmpty());
+            && !Loops.any(
+                m.writes(), write -> !(write instanceof Write.Staged) || write.keys().isEmpty());
     return isValid
         ? m.writes().stream().flatMap(write -> Complaint.about(write.keys()).stream()).findFirst()
-        : Optional.of(Complaint.invalid("the commit of stages must have nothing but their receipts"));
+        : Optional.of(
+            Complaint.invalid("the commit of stages must have nothing but their receipts"));
   }
 
   /// Returns the refusal for a program that reuses another program's id.

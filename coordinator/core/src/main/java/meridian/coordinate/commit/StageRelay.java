@@ -121,7 +121,10 @@ public final class StageRelay {
         answer(asked, new StageAnswer.Queued(), out);
       } else {
         guess(asked.shard(), after(asked.shard(), asked.leader()));
-        answer(asked, new StageAnswer.Retry(NodeId.NONE, "no leader of " + asked.shard() + " answered"), out);
+        answer(
+            asked,
+            new StageAnswer.Retry(NodeId.NONE, "no leader of " + asked.shard() + " answered"),
+            out);
       }
     }
   }
@@ -171,10 +174,12 @@ public final class StageRelay {
           m.request() instanceof StageRequest.Append block
               ? new StageAnswer.Refused(block.number(), reason, true)
               : new StageAnswer.Gone(reason);
-      return Optional.of(new ClientMessage.FromStage(m.id(), answer, marks.apply(client).epochId()));
+      return Optional.of(
+          new ClientMessage.FromStage(m.id(), answer, marks.apply(client).epochId()));
     }
     if (router.replicas(m.shard()).isEmpty()) {
-      return refusal(m, ClientMessage.Code.UNAVAILABLE, m.shard() + " is not known here yet", clock);
+      return refusal(
+          m, ClientMessage.Code.UNAVAILABLE, m.shard() + " is not known here yet", clock);
     }
     // A shard could migrate no keys until the time of such an id.
     if (m.stage().begin().isAfter(clock.plusMillis(limits.skewMillisMax()))) {
@@ -185,7 +190,8 @@ public final class StageRelay {
       return refusal(m, ClientMessage.Code.TOO_OLD, why, clock);
     }
     return relayed.size() >= limits.inFlightMax()
-        ? refusal(m, ClientMessage.Code.RESOURCE_EXHAUSTED, "too many blocks are in progress", clock)
+        ? refusal(
+            m, ClientMessage.Code.RESOURCE_EXHAUSTED, "too many blocks are in progress", clock)
         : Optional.empty();
   }
 
@@ -196,7 +202,11 @@ public final class StageRelay {
         block.reads(),
         read ->
             !read.observed().isAtVote()
-                && router.map().find(read.shard()).filter(own -> mark.matches(read, own)).isEmpty());
+                && router
+                    .map()
+                    .find(read.shard())
+                    .filter(own -> mark.matches(read, own))
+                    .isEmpty());
   }
 
   private static Optional<ClientMessage.Reply> refusal(
@@ -270,7 +280,9 @@ public final class StageRelay {
   /// C9).
   private long nextId(Now now) {
     if (lastId == 0) {
-      lastId = new Digest().add(hlc.peek(now.wallMicros()).packed()).add(now.machineMicros()).value() >>> 2;
+      lastId =
+          new Digest().add(hlc.peek(now.wallMicros()).packed()).add(now.machineMicros()).value()
+              >>> 2;
     }
     return ++lastId;
   }

@@ -1,6 +1,5 @@
 package meridian.coordinate.commit;
 
-import meridian.model.Write;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
+import meridian.model.Write;
 import meridian.node.ClockBound;
 import meridian.node.Effects;
 import meridian.node.Now;
@@ -111,7 +111,8 @@ public final class VoteRequester {
 
   /// Whether the electorate of a participant, if it has one, is worth asking.
   boolean isFast(TxnPart part, Now now) {
-    return Write.staged(part.writes()).isEmpty() && isFast(part.shard(), part.isOnlyParticipant(), now);
+    return Write.staged(part.writes()).isEmpty()
+        && isFast(part.shard(), part.isOnlyParticipant(), now);
   }
 
   private boolean isFast(ShardId shard, boolean isOnlyParticipant, Now now) {

@@ -124,7 +124,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
         server.limits().quota(),
         Map.of(
             "statement_timeout",
-            "1min",
+            Session.GATEWAY_TIMEOUT.toMinutes() + "min",
             "max_connections",
             Integer.toString(server.options().connections()),
             "meridian.read_committed",

@@ -36,7 +36,7 @@ class DeferredForeignKeysTest {
             "commit",
             "savepoint s; delete from c; rollback to s; commit",
             "alter table c enable trigger all; commit",
-            "set local meridian.large_changes = pieces; update p set id = id; commit")) {
+            "update p set id = id; commit")) {
       assertEquals("C BEGIN, C INSERT 0 1, Z T", client.ask("begin; insert into c values (2)"));
       assertTrue(client.ask(next).contains("E 23503"), next);
       client.ask("commit");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
-/// COPY of more rows than a batch or a piece has.
+/// COPY of more rows than a batch has.
 @Tag("slow")
 class LargeCopyTest {
 
@@ -50,17 +50,16 @@ class LargeCopyTest {
   }
 
   @Test
-  void aPieceCostsOneReadAndOneCommitAndARowAllocatesLittle() throws Exception {
+  void aLotOfRowsCostsOneReadAndARowAllocatesLittle() throws Exception {
     each(
         client,
-        "set meridian.copy = pieces",
         "create table account(id int primary key, branch int, balance int, filler char(84))");
     copy("account", 1, 5_000, id -> id + "\t1\t0\t");
     store.resetRequests();
     long before = THREADS.getThreadAllocatedBytes(sessionThread.get());
     copy("account", 5_001, 25_000, id -> id + "\t1\t0\t");
     long bytes = (THREADS.getThreadAllocatedBytes(sessionThread.get()) - before) / 20_000;
-    assertEquals("5 read, 4 commit", store.requests()); // the first read checks the schema
+    assertEquals("4 read, 1 commit", store.requests()); // the first read checks the schema
     assertTrue(bytes < 4_400, bytes + " bytes");
   }
 
@@ -95,17 +94,6 @@ class LargeCopyTest {
         "7 null null null null null 7 6;"
             + "998 ok {\"a\": 1} {1,2} 2019-12-31 23:00:00+00 1.998 998 997",
         rows(client, "select id, m, j, a, at, d, number, previous from t where id in (7, 998)"));
-  }
-
-  @Test
-  void aFailedPieceNamesItsRowAndKeepsTheEarlierOnes() throws SQLException {
-    each(client, "set meridian.copy = pieces", "create table t(id int primary key)");
-    SQLException duplicate =
-        assertThrows(
-            SQLException.class, () -> copy("t", 1, 15_000, id -> "" + (id == 7_000 ? 6_999 : id)));
-    assertEquals("23505", duplicate.getSQLState());
-    assertTrue(duplicate.getMessage().contains("row 7000;"), duplicate.getMessage());
-    assertEquals("5000", rows(client, "select count(*) from t"));
   }
 
   @Test

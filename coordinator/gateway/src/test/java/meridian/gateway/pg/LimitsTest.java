@@ -2,7 +2,6 @@ package meridian.gateway.pg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,10 +25,12 @@ import javax.net.ssl.SSLContext;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.SlowPeer;
+import meridian.gateway.access.TestServer;
 import meridian.sql.Local;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.postgresql.PGConnection;
 
@@ -301,27 +303,21 @@ class LimitsTest {
 
   @Test
   @Tag("slow")
-  void copyIsAtomicUnlessPiecesAreRequested() throws Exception {
+  void aCopyBeyondOneCommitIsAtomic(@TempDir Path folder) throws Exception {
     String rows = ("x".repeat(100_000) + "\n").repeat(110);
-    try (var gateway = new TestGateway();
+    try (var server = new TestServer(folder);
+        var gateway = new TestGateway(server.callers());
         var connection = gateway.connect()) {
       var copy = connection.unwrap(PGConnection.class).getCopyAPI();
       Local.each(connection, "create table t(a text not null)");
-      var tooLarge =
-          assertThrows(
-              SQLException.class, () -> copy.copyIn("copy t from stdin", new StringReader(rows)));
-      assertTrue(tooLarge.toString().contains("meridian.copy"), tooLarge.toString());
-      assertEquals("0", Local.rows(connection, "select count(*) from t"));
-      Local.each(connection, "set meridian.copy = pieces");
-      var partial =
+      var bad =
           assertThrows(
               SQLException.class,
               () -> copy.copyIn("copy t from stdin", new StringReader(rows + "\\N\n")));
-      String count = Local.rows(connection, "select count(*) from t");
-      assertNotEquals("0", count);
-      assertTrue(
-          partial.toString().contains("the first " + count + " rows have been committed"),
-          partial.toString());
+      assertTrue(bad.toString().contains("COPY t, row 111"), bad.toString());
+      assertEquals("0", Local.rows(connection, "select count(*) from t"));
+      assertEquals(110, copy.copyIn("copy t from stdin", new StringReader(rows)));
+      assertEquals("11000000", Local.rows(connection, "select sum(length(a)) from t"));
     }
   }
 

@@ -49,7 +49,6 @@ class PgbenchTest {
             List.of(("-h 127.0.0.1 -U test -p " + gateway.port() + " " + arguments).split(" ")));
     builder.environment().clear();
     builder.environment().put("PGDATABASE", "postgres");
-    builder.environment().put("PGOPTIONS", "-c meridian.copy=pieces");
     Process process = builder.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertEquals(0, process.waitFor(), output);

@@ -13,7 +13,6 @@ import java.util.StringJoiner;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.sql.Local;
 import meridian.sql.engine.Client;
-import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,16 +173,13 @@ class TriggersTest {
   }
 
   @Test
-  void aChangeInPiecesFiresForEachRow() throws Exception {
+  void aTriggerThatMovesItsRowFiresOnceForEach() throws Exception {
     Local.each(
         driver,
         "insert into item select i, 0 from generate_series(1, 40) g(i)",
-        trigger("before update", "tally"),
-        "set meridian.large_changes = pieces");
-    driver.unwrap(Session.class).steps().setRows(3);
+        trigger("before update", "tally"));
     Local.each(driver, "update item set n = n + 1");
     assertEquals("40", firings());
-    // A later piece would find the row again.
     Local.each(driver, function("tally", "new.id := new.id + 100; return new;"));
     Local.each(driver, "update item set n = n + 1");
     assertEquals("101 140 2", Local.rows(driver, "select min(id), max(id), max(n) from item"));

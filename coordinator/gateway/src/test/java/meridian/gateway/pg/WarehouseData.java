@@ -7,9 +7,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.LocalDate;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.Local;
@@ -74,12 +76,16 @@ final class WarehouseData {
   void load(Connection database) throws SQLException, IOException {
     Local.each(database, SCHEMA.split(";", -1));
     for (var table : tables.entrySet()) {
-      database
-          .unwrap(PGConnection.class)
-          .getCopyAPI()
-          .copyIn(
-              "copy " + table.getKey() + " from stdin",
-              new StringReader(table.getValue().toString()));
+      // The store in memory has no stages.
+      for (List<String> rows :
+          table.getValue().toString().lines().gather(Gatherers.windowFixed(5_000)).toList()) {
+        database
+            .unwrap(PGConnection.class)
+            .getCopyAPI()
+            .copyIn(
+                "copy " + table.getKey() + " from stdin",
+                new StringReader(String.join("\n", rows)));
+      }
       Local.each(database, "analyze " + table.getKey());
     }
   }

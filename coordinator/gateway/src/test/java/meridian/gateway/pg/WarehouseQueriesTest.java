@@ -83,7 +83,6 @@ class WarehouseQueriesTest {
                   return store.database();
                 }));
     client = gateway.connect();
-    Local.each(client, "set meridian.copy = pieces");
     data.load(client);
     store
         .transport()

@@ -59,7 +59,7 @@ public record GatewayBench(
       progress.startPhase("starting PostgreSQL");
       postgres.start();
       load("postgres", postgres.address(), "dtgvp");
-      load("gateway", address + " options='-c meridian.copy=pieces'", "dtpg");
+      load("gateway", address, "dtpg");
       for (Script script : List.of(Script.SELECT, Script.TPCB)) {
         String name =
             script == Script.TPCB ? "tpcb" : "select"; // pgbench accepts a prefix of a script name.

@@ -74,7 +74,7 @@ final class SqlAutocommitWorkload {
               () ->
                   store.usesGateway()
                       ? insertChildFirst(store, random)
-                      : tallies.incrementInPieces(store));
+                      : tallies.incrementAll(store));
       case 5, 6, 7 -> store.unrecorded(() -> purses.step(store, random));
       default -> store.unrecorded(() -> change(store, random));
     };

@@ -9,7 +9,7 @@ import meridian.harness.workload.Findings;
 /// A table that only a trigger writes. It counts the rows of other tables by the value of a column,
 /// so a firing that is lost, repeated or left over from an aborted run shows as a wrong count.
 final class SqlCensus {
-  /// These are changed by transactions, by upserts and deletions, and in pieces.
+  /// These are changed by transactions, by upserts and deletions, and all at once.
   private static final List<Map.Entry<String, String>> COUNTED =
       List.of(Map.entry("element", "k"), Map.entry("parent", "tag"), Map.entry("tally", "n"));
 

@@ -20,8 +20,6 @@ import meridian.history.Op;
 import meridian.history.Recorder;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
-import meridian.sql.engine.Steps;
-import meridian.sql.engine.session.Session;
 
 /// Adapts one JDBC connection to Meridian to the workloads' [Store] interface.
 ///
@@ -29,7 +27,6 @@ import meridian.sql.engine.session.Session;
 /// the SQL layer as well as in the store.
 final class SqlStore implements Store {
   private static final int ATTEMPTS_MAX = 4;
-  private static final int PIECE_ROWS = 3;
 
   private final Work<Connection> connector;
   private final Optional<Database> database;
@@ -142,22 +139,6 @@ final class SqlStore implements Store {
 
   boolean usesGateway() {
     return database.isEmpty();
-  }
-
-  /// Runs a change in very small pieces, which only Meridian's own driver offers.
-  void executeInPieces(String sql) throws SQLException {
-    Steps steps = connection.orElseThrow().unwrap(Session.class).steps();
-    int usual = steps.rows();
-    execute("set meridian.large_changes = pieces");
-    steps.setRows(PIECE_ROWS);
-    try {
-      execute(sql);
-    } finally {
-      steps.setRows(usual);
-      if (!connection.orElseThrow().isClosed()) {
-        execute("reset meridian.large_changes");
-      }
-    }
   }
 
   /// Makes the next transaction use a new connection.

@@ -6,10 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.harness.workload.Findings;
 
 /// Counters that show lost and repeated updates. Row 0 is protected only by an advisory lock, and
-/// one statement increments all other rows in pieces.
+/// one statement increments all other rows.
 final class SqlTallies {
   private final Bounds locked = new Bounds("under an advisory lock", "id = 0");
-  private final Bounds inPieces = new Bounds("in pieces", "id > 0");
+  private final Bounds together = new Bounds("of all rows", "id > 0");
 
   /// How many increments of some rows have begun, and how many are known to be complete.
   private record Bounds(String manner, String rows, AtomicLong begun, AtomicLong done) {
@@ -39,23 +39,15 @@ final class SqlTallies {
     }
   }
 
-  /// Returns whether all pieces have committed.
-  boolean incrementInPieces(SqlStore store) throws SQLException {
-    inPieces.begun.incrementAndGet();
-    try {
-      store.executeInPieces("update tally_$ set n = n + 1 where id > 0");
-      inPieces.done.incrementAndGet();
-      return true;
-    } catch (SQLException error) {
-      if ("55000".equals(error.getSQLState())) {
-        return false;
-      }
-      throw error;
-    }
+  boolean incrementAll(SqlStore store) throws SQLException {
+    together.begun.incrementAndGet();
+    store.execute("update tally_$ set n = n + 1 where id > 0");
+    together.done.incrementAndGet();
+    return true;
   }
 
   void check(SqlStore store, Findings findings) {
-    for (Bounds bounds : List.of(locked, inPieces)) {
+    for (Bounds bounds : List.of(locked, together)) {
       SqlTables.reportRows(
           store,
           "select id, n from tally_$ where %s and n not between %s and %s"

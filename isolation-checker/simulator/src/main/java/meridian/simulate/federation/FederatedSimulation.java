@@ -95,7 +95,7 @@ public final class FederatedSimulation {
                 false,
                 chance.percent(30),
                 /* hasLocks= */ false,
-/* hasTinyBuffers= */ false));
+                /* hasTinyBuffers= */ false));
     world.observe(chains);
     world.observe(votes);
   }

@@ -1,7 +1,5 @@
 package meridian.simulate.fixed;
 
-import meridian.model.StageRequest;
-import meridian.simulate.workload.LargeTransactionWorkload;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +12,7 @@ import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.participant.group.Settings;
 import meridian.simulate.cluster.AdminCommandSender;
@@ -36,11 +35,13 @@ import meridian.simulate.report.HandoverCounter;
 import meridian.simulate.report.LeaderlessCounts;
 import meridian.simulate.report.SimulationFailed;
 import meridian.simulate.report.Summary;
+import meridian.simulate.workload.SimClient;
 import meridian.simulate.workload.BankWorkload;
 import meridian.simulate.workload.BookingWorkload;
 import meridian.simulate.workload.ChurnWorkload;
 import meridian.simulate.workload.ContinuousBackup;
 import meridian.simulate.workload.ExpiryWorkload;
+import meridian.simulate.workload.LargeTransactionWorkload;
 import meridian.simulate.workload.LockWorkload;
 import meridian.simulate.workload.MixedLoad;
 import meridian.simulate.workload.QueueWorkload;
@@ -513,8 +514,9 @@ public final class Simulation {
                 .createFeed(cluster, new AdminCommandSender(cluster, world.chance("feed"))));
     // With distant regions and short client timeouts, the setup may need several attempts.
     // The limit applies to each of its steps, since SQL creates tablespaces before its tables.
+    // A staged transaction takes round trips for every few keys.
     awaitInSteps(
-        SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
+        SimClient.stagesAll(world.seed()) ? 8 * SETUP_AT_MOST : SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
     phases.workingSince(world.nowMicros());
     mixed.ifPresent(load -> load.checkSweeps(cluster));
     if (options.missesDeletions()) {

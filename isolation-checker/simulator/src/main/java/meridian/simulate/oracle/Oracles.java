@@ -1,6 +1,5 @@
 package meridian.simulate.oracle;
 
-import meridian.model.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.Write;
 import meridian.shard.ShardLayout;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.ChosenLogOracle;
@@ -85,7 +85,8 @@ public final class Oracles {
 
   private void record(ShardId shard, LogEntry entry) {
     Chosen chosen = new Chosen(shard, stages.expanded(entry));
-    if (entry.command() instanceof Command.Yes vote && Write.staged(vote.part().writes()).isPresent()) {
+    if (entry.command() instanceof Command.Yes vote
+        && Write.staged(vote.part().writes()).isPresent()) {
       world.tally().count("vote on a stage");
     }
     entries.add(chosen);

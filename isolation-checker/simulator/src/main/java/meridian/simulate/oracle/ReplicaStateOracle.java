@@ -1,6 +1,5 @@
 package meridian.simulate.oracle;
 
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.assembly.ServerNode;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
@@ -235,7 +235,9 @@ public final class ReplicaStateOracle implements Observer {
 
   private static Stream<String> stages(ShardReplica replica) {
     return replica.shardState().stages().all().stream()
-        .map(stage -> "%s in %s on %s".formatted(stage, replica.shard().id(), replica.group().self()));
+        .map(
+            stage ->
+                "%s in %s on %s".formatted(stage, replica.shard().id(), replica.group().self()));
   }
 
   private static Optional<String> leaderlessLocks(ShardReplica replica) {

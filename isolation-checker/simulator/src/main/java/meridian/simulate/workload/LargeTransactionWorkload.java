@@ -163,7 +163,8 @@ public final class LargeTransactionWorkload implements Workload {
                   .map(row -> Map.entry(row.key(), row.value()))
                   .toList();
           if (!found.equals(rows(state, scan))) {
-            return Optional.of("%s of %s, instead of %s".formatted(scan, commit, rows(state, scan)));
+            return Optional.of(
+                "%s of %s, instead of %s".formatted(scan, commit, rows(state, scan)));
           }
         }
         case Put(Key key, long value) -> state.put(key, Value.number(value));
@@ -187,9 +188,14 @@ public final class LargeTransactionWorkload implements Workload {
     return Stream.of(before, expected, found)
         .flatMap(values -> values.keySet().stream())
         .filter(key -> commit.steps().stream().anyMatch(step -> writes(step, key)))
-        .filter(key -> !Optional.ofNullable(expected.get(key)).equals(Optional.ofNullable(found.get(key))))
+        .filter(
+            key ->
+                !Optional.ofNullable(expected.get(key)).equals(Optional.ofNullable(found.get(key))))
         .findFirst()
-        .map(key -> "%s has left %s at %s, instead of %s".formatted(commit, found.get(key), key, expected.get(key)));
+        .map(
+            key ->
+                "%s has left %s at %s, instead of %s"
+                    .formatted(commit, found.get(key), key, expected.get(key)));
   }
 
   private static boolean writes(Step step, Key key) {

@@ -87,7 +87,7 @@ public final class SimClient implements Node {
           cluster.plan().clocks().isKnown(),
           cluster.has(DisruptionKind.IMPATIENT_CLIENTS),
           true,
-          cluster.world().seed() / SEEDS_PER_STRETCH % 4 == 1
+          SimClient.stagesAll(cluster.world().seed())
               || workloads.getFirst() instanceof LargeTransactionWorkload);
     }
   }
@@ -637,7 +637,7 @@ public final class SimClient implements Node {
                 attempt.snapshot(),
                 ts,
                 attempt.overflow().isStaged() ? List.of() : buffer.seen(),
-attempt.overflow().isStaged() ? List.of() : buffer.tallied(),
+                attempt.overflow().isStaged() ? List.of() : buffer.tallied(),
                 buffer.writes()));
     floor = Timestamp.max(floor, ts.orElse(Timestamp.ZERO));
     if (!buffer.seen().isEmpty() || !buffer.tallied().isEmpty()) {
@@ -658,5 +658,10 @@ attempt.overflow().isStaged() ? List.of() : buffer.tallied(),
                 end,
                 context.trueMicros().getAsLong(),
                 ts));
+  }
+
+  /// Whether the clients of all workloads have tiny buffers.
+  public static boolean stagesAll(long seed) {
+    return seed / SEEDS_PER_STRETCH % 4 == 1;
   }
 }

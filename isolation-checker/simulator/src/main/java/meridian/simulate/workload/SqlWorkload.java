@@ -15,7 +15,6 @@ import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
-import meridian.sql.syntax.SqlError;
 
 /// A workload of SQL clients. They read and write registers, which are indexed rows of a table that
 /// moves, or rows that move between homes. They delete parent rows while others add children,
@@ -228,7 +227,7 @@ public final class SqlWorkload implements Workload {
       return countingSteps(allowing(DEFINITION_REFUSALS, chance.pick(MOVES)));
     }
     if (chance.percent(2)) {
-      return incrementInPieces();
+      return incrementAll();
     }
     if (chance.percent(10)) {
       return chance.flip() ? countGuests() : atReadCommitted(countGuests());
@@ -270,25 +269,15 @@ public final class SqlWorkload implements Workload {
     return Math.min(steps, STEPS_MAX);
   }
 
-  private Sql incrementInPieces() {
+  private Sql incrementAll() {
     return sql -> {
-      sql.execute("set meridian.large_changes = pieces");
-      try {
-        incrementsBegun++;
-        sql.execute("update tally set n = n + 1");
-        incrementsDone++;
-      } catch (SqlError error) {
-        if (!"55000".equals(error.state())) {
-          throw error;
-        }
-      } finally {
-        sql.execute("set meridian.large_changes = atomic");
-      }
+      incrementsBegun++;
+      sql.execute("update tally set n = n + 1");
+      incrementsDone++;
     };
   }
 
-  /// An unfinished increment covers the first rows, so a repeated or skipped piece breaks the order
-  /// or the bounds.
+  /// An increment of all rows is whole or absent, even if it exceeds a tiny buffer.
   private Sql checkTallies() {
     return sql -> {
       int least = incrementsDone;
@@ -296,11 +285,11 @@ public final class SqlWorkload implements Workload {
           sql.execute("select n from tally order by id desc").stream()
               .map(Integer::valueOf)
               .toList();
-      if (!tallies.equals(tallies.stream().sorted().toList())
+      if (Set.copyOf(tallies).size() > 1
           || tallies.getFirst() < least
           || tallies.getLast() > incrementsBegun) {
         faults.add(
-            "%d to %d increments in pieces have left %s"
+            "%d to %d increments of all rows have left %s"
                 .formatted(least, incrementsBegun, tallies));
       }
     };

@@ -70,12 +70,18 @@ final class SqlRegions {
   record Cost(long elapsed, long reported, List<String> rows) {}
 
   private final World world;
+  private final long roundTripMicros;
   private final ShardLayout layout = layout();
   private final List<SimClock> clocks = new ArrayList<>();
   private final Tuning tuning;
   private final List<Application> applications = new ArrayList<>();
 
   SqlRegions() {
+    this(ROUND_TRIP_MICROS, SessionConfig.of(1).bufferKeysMax());
+  }
+
+  SqlRegions(long roundTripMicros, int bufferKeys) {
+    this.roundTripMicros = roundTripMicros;
     List<NodeId> servers =
         IntStream.range(0, NAMES.size()).boxed().flatMap(i -> servers(i).stream()).toList();
     var distances = RoundTripMatrix.between(servers, (from, to) -> 2 * oneWayMicros(from, to));
@@ -83,7 +89,7 @@ final class SqlRegions {
         Tuning.DEFAULT
             .withFastPath(Tuning.DEFAULT.fastPath().withDistances(distances))
             .withPlacement(PlacementPolicy.withDefaults(false, distances, new TreeMap<>()));
-    world = new World(1, new CheckedMessageCodec(), SqlRegions::oneWayMicros, Trace.silent());
+    world = new World(1, new CheckedMessageCodec(), this::oneWayMicros, Trace.silent());
     world.network().keepOrder();
     for (NodeId server : servers) {
       add(server, boot -> NodeAssemblyFactory.shards(assembly(server, servers), boot));
@@ -94,7 +100,11 @@ final class SqlRegions {
       add(
           LatencyPlan.client(region),
           boot -> {
-            var session = new Session(SessionConfig.of(1), boot.id().number(), boot.chance());
+            var session =
+                new Session(
+                    SessionConfig.of(1).withBufferKeys(bufferKeys),
+                    boot.id().number(),
+                    boot.chance());
             applications.add(new Application(session, coordinator));
             return applications.getLast();
           });
@@ -131,8 +141,8 @@ final class SqlRegions {
     return (int) (node.isServer() ? (node.number() - 1) / SERVERS_EACH : node.number() % 10);
   }
 
-  private static long oneWayMicros(NodeId from, NodeId to) {
-    return region(from) == region(to) ? 50 : ROUND_TRIP_MICROS / 2;
+  private long oneWayMicros(NodeId from, NodeId to) {
+    return region(from) == region(to) ? 50 : roundTripMicros / 2;
   }
 
   private void add(NodeId id, Machine.Program program) {

@@ -3,6 +3,7 @@ package meridian.shell.sql;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.sql.copy.CopyFormat;
 import meridian.sql.engine.session.CopyIn;
 import meridian.sql.engine.session.Portal;
@@ -18,14 +19,23 @@ record BulkInsert(ShellSession sql, String target) {
 
   static final long CHARS_MAX = 2_000_000;
 
+  private static final int CHUNK_BYTES = 64 << 10;
+
   /// @param rows one field of UTF-8 for each column; an empty field is NULL
-  void execute(List<List<Optional<byte[]>>> rows) {
+  void execute(Stream<List<Optional<byte[]>>> rows) {
     var data = new ByteArrayOutputStream();
-    rows.forEach(row -> data.writeBytes(CopyFormat.TEXT.row(row)));
     sql.attempt(
         () -> {
           try (Portal portal = begin()) {
             CopyIn copy = portal.copyIn().orElseThrow();
+            rows.forEach(
+                row -> {
+                  data.writeBytes(CopyFormat.TEXT.row(row));
+                  if (data.size() >= CHUNK_BYTES) {
+                    sql.session().write(copy, data.toByteArray());
+                    data.reset();
+                  }
+                });
             sql.session().write(copy, data.toByteArray());
             sql.session().finish(copy);
           }

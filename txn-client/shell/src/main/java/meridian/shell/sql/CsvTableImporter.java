@@ -1,5 +1,7 @@
 package meridian.shell.sql;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -8,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,9 +27,10 @@ import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.terminal.StatusLine;
+import org.jspecify.annotations.Nullable;
 
-/// Imports a CSV file into a table, either in one transaction or in pieces of a few thousand rows.
-/// Each piece records the progress, so an interrupted import resumes without duplicating rows.
+/// Imports a CSV file into a table, either in one transaction or in batches of a few thousand rows.
+/// Each batch records the progress, so an interrupted import resumes without duplicating rows.
 public final class CsvTableImporter {
   private static final long REPORT_NANOS = 1_000_000_000L;
 
@@ -34,7 +38,6 @@ public final class CsvTableImporter {
   private final LoadTransaction transaction;
   private final PrintWriter err;
   private final ImportOptions options;
-  private final boolean isInPieces;
   private final StatusLine status;
 
   private long imported;
@@ -74,26 +77,21 @@ public final class CsvTableImporter {
     }
   }
 
-  /// Imports a file into a table of the default database, in pieces and without messages.
+  /// Imports a file into a table of the default database, in batches and without messages.
   public static void load(Database store, Path file, String table) {
     ShellSession sql = ShellSession.open(ShellSession.Login.anonymous(store), _ -> {});
     try (var _ = sql.session()) {
       var silent = new PrintWriter(Writer.nullWriter());
-      new CsvTableImporter(sql, silent, ImportOptions.of(false), true, false).run(file, table);
+      new CsvTableImporter(sql, silent, ImportOptions.of(false).resumable(), false)
+          .run(file, table);
     }
   }
 
-  CsvTableImporter(
-      ShellSession sql,
-      PrintWriter err,
-      ImportOptions options,
-      boolean isInPieces,
-      boolean isForPeople) {
+  CsvTableImporter(ShellSession sql, PrintWriter err, ImportOptions options, boolean isForPeople) {
     this.sql = sql;
     this.transaction = new LoadTransaction(sql);
     this.err = err;
     this.options = options;
-    this.isInPieces = isInPieces;
     this.status = new StatusLine(err, isForPeople);
   }
 
@@ -107,8 +105,9 @@ public final class CsvTableImporter {
       BoundCatalog catalog = sql.catalog();
       TableDefinition table = MetaCommands.table(catalog, tableName);
       try (var csv =
-          new CsvReader(in, options.csv(), names -> CsvColumnMapping.fits(names, file, table))) {
-        return run(csv, file, table, catalog.printer().name(table));
+              new CsvReader(in, options.csv(), names -> CsvColumnMapping.fits(names, file, table));
+          var all = new AtomicLoad<>(CsvTableImporter::values, CsvTableImporter::row)) {
+        return run(csv, all, file, table, catalog.printer().name(table));
       }
     } catch (MalformedCsvException e) {
       throw new ShellError(
@@ -119,7 +118,7 @@ public final class CsvTableImporter {
       throw new ShellError(ExitCode.IO, "cannot read " + file + ": " + SqlShell.reason(e));
     } catch (SqlError | MeridianException e) {
       if (imported == 0) {
-        throw !isInPieces && e instanceof SqlError error ? AtomicLoad.withRemedy(error) : e;
+        throw e;
       }
       SqlErrorReport trouble = SqlErrorReport.of(e);
       throw new ShellError(
@@ -134,7 +133,12 @@ public final class CsvTableImporter {
     }
   }
 
-  private String run(CsvReader csv, Path file, TableDefinition table, String sqlName)
+  private String run(
+      CsvReader csv,
+      AtomicLoad<CsvReader.Row> all,
+      Path file,
+      TableDefinition table,
+      String sqlName)
       throws IOException {
     if (csv.header().isEmpty()) {
       throw new ShellError(ExitCode.FAILED, file + " is empty");
@@ -158,24 +162,21 @@ public final class CsvTableImporter {
     long done = progress.rowsDone();
     reportResumption(done);
     var target = new Target(sql, sqlName, header, notations);
-    var all = new AtomicLoad<CsvReader.Row>();
     boolean warnsOfEmpty = csv.isHeaderQuoted();
     for (; !batch.isEmpty(); batch = nextBatch(csv)) {
       int skipped = (int) Math.min(done, batch.size());
       done -= skipped;
       List<CsvReader.Row> rows = batch.subList(skipped, batch.size());
       warnsOfEmpty = warnsOfEmpty && !reportEmptyText(rows);
-      if (isInPieces) {
+      if (options.isResumable()) {
         insert(target, rows, progress);
         report();
       } else {
-        for (CsvReader.Row row : withValues(header, rows)) {
-          all.add(row, chars(row));
-        }
+        withValues(header, rows).forEach(all::add);
       }
     }
     csv.totalNotice().ifPresent(err::println);
-    if (isInPieces) {
+    if (options.isResumable()) {
       // Set this flag first, so that an error from `finish` tells the user not to import the file
       // again. `finish` may delete the progress record and still fail, in which case another
       // import would start at the first row.
@@ -228,6 +229,20 @@ public final class CsvTableImporter {
     return row.fields().stream().mapToLong(field -> field.orElse("").length()).sum();
   }
 
+  private static @Nullable Object[] values(CsvReader.Row row) {
+    Object[] fields = row.fields().stream().map(field -> field.orElse(null)).toArray();
+    return new @Nullable Object[] {row.line(), fields, row.problem().orElse(null)};
+  }
+
+  private static CsvReader.Row row(@Nullable Object[] values) {
+    return new CsvReader.Row(
+        (Long) requireNonNull(values[0]),
+        Arrays.stream((Object[]) requireNonNull(values[1]))
+            .map(field -> Optional.ofNullable((String) field))
+            .toList(),
+        Optional.ofNullable((String) values[2]));
+  }
+
   /// @return whether a quoted empty field was found and reported
   private boolean reportEmptyText(List<CsvReader.Row> rows) {
     for (CsvReader.Row row : rows) {
@@ -259,7 +274,7 @@ public final class CsvTableImporter {
         () -> {
           refusals.clear();
           all.insert(
-              rows -> execute(target, rows),
+              rows -> target.insert().execute(rows.map(target::values)),
               (row, error) -> refusals.add(refusal(row, error, "this import has stored no rows")));
         });
     refusals.forEach(err::println);
@@ -326,9 +341,7 @@ public final class CsvTableImporter {
   }
 
   private static int execute(Target target, List<CsvReader.Row> rows) {
-    target
-        .insert()
-        .execute(withValues(target.header(), rows).stream().map(target::values).toList());
+    target.insert().execute(withValues(target.header(), rows).stream().map(target::values));
     return rows.size();
   }
 

@@ -17,9 +17,11 @@ import meridian.shell.ShellError;
 /// The options of `.import`.
 ///
 /// @param skipsBadRows whether a rejected row is reported and skipped
+/// @param isResumable whether the rows commit in batches, which record the progress
 /// @param firstYear the earliest year that a two-digit year can mean
 record ImportOptions(
     boolean skipsBadRows,
+    boolean isResumable,
     CsvOptions csv,
     Optional<NumberNotation.Mark> decimal,
     Optional<DateNotation.Form> dates,
@@ -28,6 +30,7 @@ record ImportOptions(
       """
       options of .import:
         --skip                 leaves bad rows out
+        --resumable            commits in batches, and resumes after an interruption
         --decimal point|comma  the decimal mark; the other one separates thousands
         --dates FORM           dmy, mdy or ymd; excel or excel1904 for serial numbers
         --first-year YEAR      the earliest year that two digits can mean
@@ -39,7 +42,7 @@ record ImportOptions(
 
   static ImportOptions of(boolean skipsBadRows) {
     return new ImportOptions(
-        skipsBadRows, CsvOptions.NONE, Optional.empty(), Optional.empty(), Optional.empty());
+        skipsBadRows, false, CsvOptions.NONE, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /// Removes the options from the words of a command.
@@ -48,6 +51,7 @@ record ImportOptions(
     try {
       return new ImportOptions(
           words.remove("--skip"),
+          words.remove("--resumable"),
           new CsvOptions(
               take(words, "--encoding", Charset::forName),
               take(words, "--separator", text -> matching(text, ".").charAt(0)),
@@ -87,7 +91,11 @@ record ImportOptions(
   }
 
   ImportOptions with(CsvOptions other) {
-    return new ImportOptions(skipsBadRows, other, decimal, dates, firstYear);
+    return new ImportOptions(skipsBadRows, isResumable, other, decimal, dates, firstYear);
+  }
+
+  ImportOptions resumable() {
+    return new ImportOptions(skipsBadRows, true, csv, decimal, dates, firstYear);
   }
 
   private static <T> Optional<T> take(List<String> words, String name, Function<String, T> parse) {

@@ -22,9 +22,6 @@ record LoadTransaction(ShellSession sql) {
       try {
         // The progress of an import relies on the validation of all reads.
         sql.run("BEGIN ISOLATION LEVEL SERIALIZABLE");
-        // In pieces, the session could commit some rows without the others.
-        sql.run("SET LOCAL meridian.copy = atomic");
-        sql.run("SET LOCAL meridian.large_changes = atomic");
         T result = work.get();
         commit();
         return result;

@@ -1,12 +1,14 @@
 package meridian.shell.sql;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import meridian.shell.ShellError;
 import meridian.sql.copy.ClientEncoding;
 import meridian.sql.copy.CopyOptions;
@@ -15,6 +17,7 @@ import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a script's `COPY table FROM stdin` with the lines of data that follow it. It divides the
 /// data into rows itself, so that an error can name its line.
@@ -29,8 +32,16 @@ final class ScriptCopy {
 
   /// @param fields an empty one is NULL
   private record Row(long line, List<Optional<byte[]>> fields) {
-    long bytes() {
-      return fields.stream().flatMap(Optional::stream).mapToLong(field -> field.length).sum();
+    @Nullable Object[] values() {
+      return new Object[] {line, fields.stream().map(field -> field.orElse(null)).toArray()};
+    }
+
+    static Row of(@Nullable Object[] values) {
+      return new Row(
+          (Long) requireNonNull(values[0]),
+          Arrays.stream((Object[]) requireNonNull(values[1]))
+              .map(field -> Optional.ofNullable((byte[]) field))
+              .toList());
     }
   }
 
@@ -88,52 +99,23 @@ final class ScriptCopy {
       reader.skipHeader();
     }
     String table = insert.target().split(" ?\\(", 2)[0];
-    if (shell.copiesInPieces()) {
-      loadInPieces(reader, insert, table);
-    } else {
-      shell.reportLoaded(table, loadAtomically(reader, insert, where));
-    }
-  }
-
-  private void loadInPieces(CopyReader reader, BulkInsert insert, String table) {
-    var loader =
-        new RowLoader<Row>(
-            rows -> insert.execute(rows.stream().map(Row::fields).toList()), status::failRows);
-    Runnable flush = () -> shell.reportLoaded(table, shell.interruptibly(loader::flush));
-    try {
-      read(
-          reader,
-          row -> {
-            if (loader.add(status.where(row.line()), row, 1, row.bytes())) {
-              flush.run();
-            }
-            return status.shouldContinue();
-          });
-    } finally {
-      flush.run(); // also before a malformed line is reported
+    try (var all = new AtomicLoad<>(Row::values, Row::of)) {
+      for (Optional<Row> row = next(reader); row.isPresent(); row = next(reader)) {
+        all.add(row.get());
+      }
+      shell.reportLoaded(table, insert(all, insert, where));
     }
   }
 
   /// @return the number of rows that are loaded
-  private long loadAtomically(CopyReader reader, BulkInsert insert, String where) {
-    var all = new AtomicLoad<Row>();
-    try {
-      read(
-          reader,
-          row -> {
-            all.add(row, row.bytes());
-            return true;
-          });
-    } catch (SqlError unfit) {
-      throw AtomicLoad.withRemedy(unfit);
-    }
+  private long insert(AtomicLoad<Row> all, BulkInsert insert, String where) {
     try {
       return shell.interruptibly(
           () ->
               shell.atomically(
                   () -> {
                     all.insert(
-                        rows -> insert.execute(rows.stream().map(Row::fields).toList()),
+                        rows -> insert.execute(rows.map(Row::fields)),
                         (row, error) -> {
                           throw SqlErrorReport.ofRows(error).at(status.where(row.line()));
                         });
@@ -142,18 +124,14 @@ final class ScriptCopy {
     } catch (ShellError badRow) {
       status.fail(badRow, "");
     } catch (SqlError error) {
-      status.fail(AtomicLoad.withRemedy(error), where);
+      status.fail(error, where);
     }
     return 0;
   }
 
-  /// @param rows returns whether to continue
-  private void read(CopyReader reader, Predicate<Row> rows) {
-    Optional<Row> row;
-    do {
-      rowLine = lines.count() + 1;
-      row = reader.next().map(fields -> new Row(rowLine, fields));
-    } while (row.filter(rows).isPresent());
+  private Optional<Row> next(CopyReader reader) {
+    rowLine = lines.count() + 1;
+    return reader.next().map(fields -> new Row(rowLine, fields));
   }
 
   private Optional<ByteBuffer> chunk(ClientEncoding encoding) {

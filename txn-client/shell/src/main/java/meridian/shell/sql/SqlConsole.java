@@ -131,14 +131,7 @@ final class SqlConsole {
     String state =
         shell.session().status() == Session.Status.FAILED
             ? shell.style().red(" (failed: ROLLBACK)")
-            : shell
-                .timeLeft()
-                .map(
-                    left ->
-                        left.isNegative()
-                            ? shell.style().red(" (too old: ROLLBACK)")
-                            : " (open, " + left.toSeconds() + " s left)")
-                .orElse("");
+            : shell.sql().isInTransaction() ? " (open)" : "";
     return shell.style().bold("sql") + state + "> ";
   }
 

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +18,6 @@ import meridian.backup.TextInput;
 import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
 import meridian.files.PrivateFiles;
-import meridian.model.Limits;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
 import meridian.shell.RowPrinter;
@@ -67,7 +65,6 @@ final class SqlShell implements AutoCloseable {
   private int filesWithin;
 
   /// When the open transaction began, by `System.nanoTime`.
-  private long transactionBegun;
 
   private volatile boolean isCancelled;
 
@@ -170,7 +167,6 @@ final class SqlShell implements AutoCloseable {
   /// Runs a statement, and prints its result.
   void statement(String text) {
     long begun = System.nanoTime();
-    transactionBegun = sql.isInTransaction() ? transactionBegun : begun;
     isCancelled = false;
     progress.clear();
     String outcome;
@@ -341,7 +337,7 @@ final class SqlShell implements AutoCloseable {
   }
 
   void importFile(Path file, String table, ImportOptions options) {
-    var work = new CsvTableImporter(sql, err, options, copiesInPieces(), isForPeople);
+    var work = new CsvTableImporter(sql, err, options, isForPeople);
     String result = interruptibly(() -> work.run(file, table));
     (isForPeople ? terminal : err).println((isForPeople ? "\r" : "") + result);
     err.flush();
@@ -396,14 +392,6 @@ final class SqlShell implements AutoCloseable {
     return sql.catalog();
   }
 
-  /// How much longer the open transaction may last, if there is one.
-  Optional<Duration> timeLeft() {
-    return Optional.of(
-            Duration.ofMillis(Limits.TXN_MILLIS_MAX)
-                .minusNanos(System.nanoTime() - transactionBegun))
-        .filter(_ -> sql.isInTransaction());
-  }
-
   ClusterCommands cluster() {
     return cluster;
   }
@@ -422,11 +410,6 @@ final class SqlShell implements AutoCloseable {
 
   void quit() {
     isOver = true;
-  }
-
-  /// Whether `meridian.copy` is `pieces`, which lets a load commit in several transactions.
-  boolean copiesInPieces() {
-    return session.setting("meridian.copy").equals(Optional.of("pieces"));
   }
 
   void setMode(RowOutputMode other) {

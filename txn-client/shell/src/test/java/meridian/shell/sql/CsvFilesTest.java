@@ -89,7 +89,7 @@ class CsvFilesTest {
   }
 
   @Test
-  void anImportIsAtomicUnlessPiecesAreRequested() throws IOException {
+  void anImportIsAtomicUnlessItIsResumable() throws IOException {
     sql.run("create table n(id int primary key)");
     String rows =
         IntStream.rangeClosed(1, 7_000)
@@ -98,24 +98,23 @@ class CsvFilesTest {
     String command = "\\copy n from " + Files.writeString(folder.resolve("n.csv"), rows);
     assertTrue(sql.failure(command).contains("line 6501: 'bad'"), sql::errors);
     assertEquals("n\n0\n", sql.run("select count(*) n from n"));
-    sql.failure("set meridian.copy = pieces;\n" + command);
+    sql.failure(command + " --resumable");
     assertEquals("n\n6499\n", sql.run("select count(*) n from n"));
-    sql.run("reset meridian.copy;\n" + command + " --skip");
+    sql.run(command + " --skip");
     assertTrue(sql.errors().contains("500 rows imported, 1 left out"), sql::errors);
     assertEquals("n\n6999\n", sql.run("select count(*) n from n"));
   }
 
   @Test
   @Tag("slow")
-  void anImportBeyondOneTransactionStoresNothingAndNamesTheSetting() throws IOException {
+  void withoutStagesAnImportBeyondOneCommitStoresNothing() throws IOException {
     sql.run("create table wide(a text); create index on wide(a)");
-    // The second file fits only without its index, which the shell cannot tell in advance.
+    // The second file fits only without its index.
     for (int count : List.of(12_000, 6_000)) {
       Path file = folder.resolve(count + ".csv");
       Files.writeString(file, "a\n" + ("x".repeat(1_000) + "\n").repeat(count));
       assertTrue(
-          sql.failure(".import --skip " + file + " wide").contains("SET meridian.copy = pieces"),
-          sql::errors);
+          sql.failure(".import --skip " + file + " wide").contains("the limit is"), sql::errors);
       assertEquals("n\n0\n", sql.run("select count(*) n from wide"));
     }
   }

@@ -151,7 +151,7 @@ class ForeignDumpTest {
   }
 
   @Test
-  void copyIsAtomicUnlessPiecesAreRequested() throws Exception {
+  void copyIsAtomic() throws Exception {
     String copy = "COPY t FROM stdin;\n1\n2\n1\n3\n\\.\n";
     try (var patient = new TestShell(true)) {
       patient.run("create table t(n int primary key)");
@@ -159,8 +159,6 @@ class ForeignDumpTest {
       patient.failure(
           "INSERT INTO t VALUES (9); BEGIN; INSERT INTO t VALUES (8);\n" + copy + "COMMIT;");
       assertEquals("n\n9\n", patient.run("select n from t"));
-      patient.failure("SET meridian.copy TO 'pieces';\n" + copy);
-      assertEquals("n\n1\n2\n3\n9\n", patient.run("select n from t order by n"));
     }
   }
 
@@ -385,22 +383,20 @@ class ForeignDumpTest {
     sql.run("create table t(n int)");
     assertRefused("COPY t FROM stdin;\n1\n23", "ends without \\.");
     assertEquals("", rows("select n from t"));
-    assertRefused("SET meridian.copy = pieces; COPY t FROM stdin;\n1\n23", "ends without \\.");
-    assertEquals("1\n", rows("select n from t"));
     assertRefused(SQLITE + "INSERT INTO t VALUES(4);\n", "ends before its COMMIT");
   }
 
   @Test
   void aBadRowIsNamedByItsLineAndEndsTheLoadThere() throws IOException {
-    sql.run("set meridian.copy = pieces; create table t(n int primary key)");
+    sql.run("create table t(n int primary key); insert into t values (1)");
     assertRefused(
-        "COPY t (n) FROM stdin;\n1\n2\nx\n3\n\\.\ndrop table t;",
+        "COPY t (n) FROM stdin;\n7\n2\nx\n3\n\\.\ndrop table t;",
         "line 4: invalid input syntax for type integer: \"x\"");
     assertRefused(
         POSTGRES
             + "INSERT INTO t VALUES (4);\nINSERT INTO t VALUES (5), (1);\nINSERT INTO t VALUES (6);",
         "error: line 3: ");
-    assertEquals("1\n2\n4\n", rows("select n from t"));
+    assertEquals("1\n4\n", rows("select n from t"));
   }
 
   @Test

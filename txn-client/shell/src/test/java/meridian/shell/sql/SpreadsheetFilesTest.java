@@ -135,27 +135,26 @@ class SpreadsheetFilesTest {
 
   @Test
   void aResumedImportKeepsTheNotationOfItsFirstRows() throws IOException {
-    sql.run("set meridian.copy = pieces");
-    String command = command("d~31/1/2024~never~2/1/2024", "");
+    String command = command("d~31/1/2024~never~2/1/2024", "--resumable");
     sql.failure(command);
     stores("2024-01-31~2024-01-02", command + " --skip");
   }
 
   @Test
   void aResumedImportRefusesOptionsThatChangeItsEarlierRows() throws IOException {
-    sql.run("set meridian.copy = pieces");
-    String command = command("n;s~" + "1.234;~".repeat(BulkInsert.ROWS_MAX) + "1.234,5;", "");
+    String command =
+        command("n;s~" + "1.234;~".repeat(BulkInsert.ROWS_MAX) + "1.234,5;", "--resumable");
     sql.failure(command);
     sql.failure(command + " --decimal comma");
     said("line 2, column n was read as '1.234', and would now be '1234'");
 
-    command = command("i,s~1,NA~NA,a~2,", "");
+    command = command("i,s~1,NA~NA,a~2,", "--resumable");
     sql.failure(command);
     sql.failure(command + " --null NA");
     said("would now be NULL");
     stores("1~a~2", "delete from t;\n" + command + " --null NA");
 
-    command = command("d,i~1/2/2024,1~1/3/2024,NA", "");
+    command = command("d,i~1/2/2024,1~1/3/2024,NA", "--resumable");
     sql.failure(command + " --dates dmy");
     sql.failure(command + " --dates mdy --null NA");
     stores("1 2024-02-01~2024-03-01", command + " --dates dmy --null NA");
@@ -163,8 +162,7 @@ class SpreadsheetFilesTest {
 
   @Test
   void anImportIntoAnEmptiedTableStartsAtTheFirstRow() throws IOException {
-    sql.run("set meridian.copy = pieces");
-    String command = command("i~1~x~3", "");
+    String command = command("i~1~x~3", "--resumable");
     sql.failure(command);
     stores("1~3", "truncate t;\n" + command + " --skip");
   }

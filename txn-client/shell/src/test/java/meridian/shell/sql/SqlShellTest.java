@@ -198,8 +198,7 @@ class SqlShellTest {
     Path file = Files.writeString(folder.resolve("it's.csv"), text);
     String quoted = "'" + file.toString().replace("'", "''") + "'";
 
-    run("set meridian.copy = pieces");
-    assertEquals(ExitCode.FAILED, shell.run(".import " + quoted + " city"));
+    assertEquals(ExitCode.FAILED, shell.run(".import --resumable " + quoted + " city"));
     assertTrue(err.toString().contains("line 1693: value too long"), err::toString);
     assertTrue(run("select count(*) n from city").endsWith("1693\n"));
     assertEquals(ExitCode.OK, shell.run("\\copy city from " + quoted + " --skip"));
@@ -219,8 +218,8 @@ class SqlShellTest {
   @Test
   void importsEveryRowThatIsNotThere(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\r\n1\r\n\r\nx\r\n2\r\n");
-    run("set meridian.copy = pieces; create table numbers(n int)");
-    assertEquals(ExitCode.FAILED, shell.run(".import " + file + " numbers"));
+    run("create table numbers(n int)");
+    assertEquals(ExitCode.FAILED, shell.run(".import --resumable " + file + " numbers"));
     run("drop table numbers; create table numbers(n int)");
     assertEquals(ExitCode.OK, shell.run(".import --skip " + file + " numbers"));
     assertEquals("n\n1\n2\n\n", run(".mode csv\nselect n from numbers order by n nulls last"));
@@ -357,9 +356,8 @@ class SqlShellTest {
       throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\n1\n2\n");
     run("create table numbers(n int primary key)");
-    run("set meridian.copy = pieces");
     cancelAtCommitOf(1);
-    assertNotEquals(ExitCode.OK, shell.run(".import " + file + " numbers"));
+    assertNotEquals(ExitCode.OK, shell.run(".import --resumable " + file + " numbers"));
     assertTrue(err.toString().contains("all rows are imported; do not import"), err::toString);
   }
 
@@ -389,9 +387,8 @@ class SqlShellTest {
   void anImportGoesOnAfterCtrlC(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\n" + "1\n".repeat(5_010));
     run("create table numbers(n int)");
-    run("set meridian.copy = pieces");
     cancelAtCommitOf(11);
-    assertNotEquals(ExitCode.OK, shell.run(".import " + file + " numbers"));
+    assertNotEquals(ExitCode.OK, shell.run(".import --resumable " + file + " numbers"));
     assertTrue(err.toString().contains("at least 5000 rows are imported"), err::toString);
     run(".import " + file + " numbers");
     assertTrue(run("select count(*) n from numbers").endsWith("5010\n"));

@@ -61,7 +61,9 @@ public record Notification(int sender, String channel, String payload) {
                 .text(tx.id().toString())
                 .bytes(Sha256.start().digest(content))
                 .toBytes());
-    if (tx.own(KeyRange.point(key), false).isEmpty()) {
+    if (tx.growth().isStaged()
+        ? tx.get(key).isEmpty()
+        : tx.own(KeyRange.point(key), false).isEmpty()) {
       tx.put(
           key,
           Value.wrap(new TupleWriter().integer(SENT.incrementAndGet()).raw(content).toBytes()),

@@ -8,7 +8,6 @@ public final class Steps {
   /// A step ends after about this many bytes, well below the limit of a transaction.
   public static final long BYTES = 2 << 20;
 
-  private final Runnable afterStep;
   private final Runnable checkCanceled;
   private int rows = 5_000;
   private Consumer<Progress> listener = _ -> {};
@@ -19,10 +18,8 @@ public final class Steps {
   /// @param rows how many rows or keys the activity has processed
   public record Progress(String activity, long rows) {}
 
-  /// @param afterStep runs with each report of progress
   /// @param checkCanceled throws if the statement has been canceled
-  public Steps(Runnable afterStep, Runnable checkCanceled) {
-    this.afterStep = afterStep;
+  public Steps(Runnable checkCanceled) {
     this.checkCanceled = checkCanceled;
   }
 
@@ -50,7 +47,6 @@ public final class Steps {
   }
 
   public void report(String activity, long rowsDone) {
-    afterStep.run();
     listener.accept(new Progress(activity, rowsDone));
   }
 

@@ -71,7 +71,7 @@ class UtilityStatementsTest {
             "set meridian.nonsense = 1", "42704",
             "set random_page_cost = 1", "0A000",
             "set server_version = 16", "55P02",
-            "set meridian.copy = some", "22023",
+            "set meridian.replay = some", "22023",
             "set meridian.home = nowhere", "42704",
             "set role other", "0A000",
             "set session authorization other", "0A000",

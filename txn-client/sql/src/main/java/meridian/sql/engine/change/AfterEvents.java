@@ -1,6 +1,7 @@
 package meridian.sql.engine.change;
 
-import java.util.ArrayDeque;
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,10 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.change.EventQueue.Queued;
+import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.ForeignKey;
 import meridian.sql.engine.table.KeyDoubt;
@@ -48,30 +50,28 @@ final class AfterEvents {
   /// The check of a deferrable key, or of MATCH FULL.
   record OfKey(KeyDoubt doubt) implements Item {}
 
-  private record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item {}
+  record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item {}
 
   /// CASCADE, SET NULL or SET DEFAULT.
   ///
-  /// @param parent its new version, unless it was deleted
-  private record Cascade(ForeignKey.Doubt doubt, Action action, Optional<StoredRow> parent)
+  /// @param parent its new values, unless it was deleted
+  record Cascade(ForeignKey.Doubt doubt, Action action, @Nullable Object @Nullable [] parent)
       implements Item {}
-
-  /// @param row the number of the source's row that has caused it; zero for none
-  private record Queued(Item item, long row) {}
 
   private record Begun(long table, Event event) {}
 
   private final StorageContext context;
-  private final ArrayDeque<Queued> queue = new ArrayDeque<>();
+  private final EventQueue queue;
   private final Set<Begun> begun = new HashSet<>();
 
   /// The latest place in the queue of each call of a statement trigger. Only that one fires.
-  private final Map<OfStatement, OfStatement> latest = new HashMap<>();
+  private final Map<OfStatement, Long> latest = new HashMap<>();
 
   /// The number of the source's row to which new items belong; zero for none.
   private long row;
 
-  AfterEvents(StorageContext context) {
+  AfterEvents(StorageContext context, Memory memory) {
+    this.queue = new EventQueue(memory);
     this.context = context;
   }
 
@@ -93,12 +93,11 @@ final class AfterEvents {
   }
 
   void add(Item item) {
-    queue.addLast(new Queued(item, row));
+    var _ = queue.add(item, row);
   }
 
   void addLast(OfStatement call) {
-    latest.put(call, call);
-    add(call);
+    latest.put(call, queue.add(call, row));
   }
 
   void addCheck(ForeignKey.Doubt doubt) {
@@ -116,14 +115,15 @@ final class AfterEvents {
     switch (context.storage().deferred().isSuspended(doubt) ? Action.NO_ACTION : action) {
       case NO_ACTION -> addCheck(doubt);
       case RESTRICT -> add(new Check(doubt, true));
-      case CASCADE, SET_NULL, SET_DEFAULT -> add(new Cascade(doubt, action, parent));
+      case CASCADE, SET_NULL, SET_DEFAULT ->
+          add(new Cascade(doubt, action, parent.isPresent() ? parent.get().values() : null));
     }
   }
 
   void fire() {
-    while (!queue.isEmpty()) {
-      List<Queued> batch =
-          Stream.generate(queue::remove).limit(Math.min(queue.size(), Batches.SIZE)).toList();
+    for (List<Queued> batch = queue.take(Batches.SIZE);
+        !batch.isEmpty();
+        batch = queue.take(Batches.SIZE)) {
       readAhead(batch.stream().map(Queued::item).toList());
       for (Queued next : batch) {
         context.checkCanceled();
@@ -131,7 +131,7 @@ final class AfterEvents {
             forRow(
                 next.row(),
                 () -> {
-                  fire(next.item());
+                  fire(next);
                   return next;
                 });
       }
@@ -162,12 +162,11 @@ final class AfterEvents {
         (key, values) -> key.childrenOf(values, context.storage().forAction(), context));
   }
 
-  @SuppressWarnings("ReferenceEquality") // Equal calls differ in their places in the queue.
-  private void fire(Item item) {
-    switch (item) {
+  private void fire(Queued next) {
+    switch (next.item()) {
       case OfRow call -> call.trigger().body().fire(call.event(), call.old(), call.row(), context);
       case OfStatement call -> {
-        if (latest.get(call) == call) {
+        if (requireNonNull(latest.get(call)) == next.place()) {
           call.trigger().body().fire(call.event(), null, null, context);
         }
       }
@@ -182,7 +181,7 @@ final class AfterEvents {
     ForeignKey key = cascade.doubt().key();
     Storage storage = context.storage().forAction();
     var changes = RowChanges.of(key.child(), storage, context, this);
-    boolean deletes = cascade.action() == Action.CASCADE && cascade.parent().isEmpty();
+    boolean deletes = cascade.action() == Action.CASCADE && cascade.parent() == null;
     Event event = deletes ? Event.DELETE : Event.UPDATE;
     List<Integer> positions = assigned(cascade);
     changes.begin(event, positions);
@@ -216,7 +215,7 @@ final class AfterEvents {
 
   private static List<Integer> assigned(Cascade cascade) {
     ForeignKey key = cascade.doubt().key();
-    return cascade.parent().isEmpty() ? key.clearedPositions() : key.childPositions();
+    return cascade.parent() == null ? key.clearedPositions() : key.childPositions();
   }
 
   /// Returns the values of a child that no longer references the old key of its parent.
@@ -224,7 +223,7 @@ final class AfterEvents {
     ForeignKey key = cascade.doubt().key();
     List<@Nullable Object> values =
         cascade.action() == Action.CASCADE
-            ? key.childValues(cascade.parent().orElseThrow(), context)
+            ? key.childValues(requireNonNull(cascade.parent()), context)
             : List.of();
     @Nullable Object[] row = child.values().clone();
     List<Integer> positions = assigned(cascade);

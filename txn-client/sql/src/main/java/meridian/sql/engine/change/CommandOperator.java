@@ -69,7 +69,7 @@ public final class CommandOperator {
       return new Output(query.orElseThrow().open(frame), 0);
     }
     inputSlot.ifPresent(slot -> frame.slots()[slot] = (Operator) _ -> input);
-    var after = new AfterEvents((StorageContext) context);
+    var after = new AfterEvents((StorageContext) context, memory);
     var pending = new ArrayDeque<Named>();
     named.forEach(
         (slot, change) -> {

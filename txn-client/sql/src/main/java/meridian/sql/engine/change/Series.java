@@ -82,7 +82,7 @@ public final class Series {
   public CommandOperator.Output next() {
     StorageContext context = contexts.apply(whole.storage().next());
     Frame frame = newFrame(parameters.get(done++), context);
-    var after = new AfterEvents(context);
+    var after = new AfterEvents(context, ofRun);
     var returned = new RowBuffer(ofRun.open());
     Operator source = early.isEmpty() ? change::source : early.remove();
     long count = change.new Run(source, frame, after, returned::add).finish();

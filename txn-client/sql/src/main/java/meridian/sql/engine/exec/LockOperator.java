@@ -39,6 +39,10 @@ final class LockOperator implements Operator {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "cannot execute SELECT FOR UPDATE in a read-only transaction");
     }
+    if (storage.isLarge()) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "a statement with FOR UPDATE can access at most 100,000 keys and write 10 MiB: lock the rows in a statement of their own, or omit FOR UPDATE, since a large change holds all that it reads");
+    }
     RowLocks locks =
         storage
             .locks()

@@ -1,30 +1,21 @@
 package meridian.sql.engine.session;
 
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.Result;
-import meridian.client.RetriableException;
 import meridian.client.Transaction;
 import meridian.client.Work;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.engine.table.Isolation;
 import meridian.sql.engine.table.Rerun;
-import meridian.sql.engine.types.SqlState;
 
 /// Runs a statement as a transaction of its own, which the client repeats after a conflict. The
 /// client validates the reads of a failed statement too, so an error that stale reads have caused
 /// leads to a retry instead of being reported.
 record Autocommit(Environment environment) {
-  /// A wait for the store ends at the transaction's deadline, so a statement that is this much
-  /// later must have been computing.
-  private static final Duration LATENESS_MAX = Duration.ofMillis(500);
-
   private record Finished<T>(T result, TransactionState state) {}
 
   /// @param locksRows false for a schema change, which has all its reads validated instead
@@ -60,7 +51,6 @@ record Autocommit(Environment environment) {
     Runnable restoreSettings = environment.savepoint();
     Runnable dropNotices = environment.rerunPoint();
     Catalog catalog = environment.catalogs.confirmed();
-    var attempts = new Attempts(environment.options.clock(), store.options().timeout());
     Work<Finished<T>, RuntimeException> attempt =
         tx -> {
           restoreSettings.run();
@@ -69,9 +59,8 @@ record Autocommit(Environment environment) {
           begin.accept(tx, state);
           Optional<Transaction> writer = isReadOnly ? Optional.empty() : Optional.of(tx);
           var runner = new StatementRunner(environment, state, tx, writer, isolation);
-          T result =
-              attempts.timed(
-                  () -> runner.run(portal, isQuery, running -> withDeferredChecks(running, work)));
+          tx.growth().outlastTimeout();
+          T result = runner.run(portal, isQuery, running -> withDeferredChecks(running, work));
           state.finish(tx);
           environment.beforeCommit(tx);
           return new Finished<>(result, state);
@@ -86,43 +75,7 @@ record Autocommit(Environment environment) {
       if (failed instanceof Rerun) {
         dropNotices.run();
       }
-      throw failed instanceof RetriableException late ? attempts.explained(late) : failed;
-    }
-  }
-
-  /// Tells a statement that is too slow for its transaction from a store that is too slow. Only the
-  /// second is worth a retry.
-  private static final class Attempts {
-    private final InstantSource clock;
-    private final Duration limit;
-    private final long startMillis;
-    private int count;
-    private boolean hasOverrun;
-
-    Attempts(InstantSource clock, Duration limit) {
-      this.clock = clock;
-      this.limit = limit;
-      this.startMillis = clock.millis();
-    }
-
-    <T> T timed(Supplier<T> attempt) {
-      Duration allowed = limit.plus(LATENESS_MAX);
-      try {
-        T result = attempt.get();
-        allowed = limit;
-        return result;
-      } finally {
-        // After the first attempt, conflicts have used up some of the time.
-        hasOverrun = ++count == 1 && clock.millis() - startMillis >= allowed.toMillis();
-      }
-    }
-
-    RuntimeException explained(RetriableException failed) {
-      return hasOverrun
-          ? SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-              "the statement ran longer than its transaction's limit of %d ms: split it into smaller statements",
-              limit.toMillis())
-          : failed;
+      throw failed;
     }
   }
 

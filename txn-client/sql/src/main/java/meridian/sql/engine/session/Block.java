@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
@@ -28,18 +27,21 @@ import org.jspecify.annotations.Nullable;
 /// A transaction from BEGIN to COMMIT or ROLLBACK. It begins at the store with its first statement
 /// that needs to, so that SET TRANSACTION can still choose its modes.
 final class Block {
-  private static final Duration LIFETIME = Duration.ofMillis(Limits.TXN_MILLIS_MAX);
+  private static final Duration LIFETIME = Duration.ofMillis(Limits.TXN_LIFETIME_MILLIS_MAX);
   private static final int SAVEPOINTS_MAX = 10_000;
 
-  /// @param undoOthers the one of the undos that the session has supplied
-  private record Savepoint(String name, List<Runnable> undos, Runnable undoOthers) {}
+  /// A savepoint keeps the buffered writes before it in memory, even once they are staged. Beyond
+  /// this many, a large transaction therefore stages them first.
+  private static final int BUFFERING_SAVEPOINTS_MAX = 4;
+
+  private record Savepoint(String name, List<Runnable> undos) {}
 
   final TransactionState state;
   private final Environment environment;
   private final DisabledKeys disabledKeys;
 
   /// Undoes what the transaction has changed in the session.
-  private Runnable restoreSession;
+  private final Runnable restoreSession;
 
   private final BlockHistory history;
 
@@ -179,9 +181,11 @@ final class Block {
       journal = Optional.empty(); // A replay would check them at once, and cascade.
     }
     try {
-      return journal.isPresent()
-          ? journal.get().record(runner, portal, isQuery, work)
-          : runner.run(portal, isQuery, work);
+      return tx.whileBusy(
+          () ->
+              journal.isPresent()
+                  ? journal.get().record(runner, portal, isQuery, work)
+                  : runner.run(portal, isQuery, work));
     } catch (SqlError failed) {
       // An application retries after a conflict, but would take a spurious violation as final.
       if (!isReadCommitted
@@ -228,6 +232,13 @@ final class Block {
             LIFETIME.toSeconds());
     tooOld.initCause(failed);
     return tooOld;
+  }
+
+  /// Restarts the idle limit, because the client is at work.
+  void touch() {
+    if (open != null) {
+      var _ = open.whileBusy(() -> true);
+    }
   }
 
   /// Begins again at the store if it has neither read nor written, so that a wait does not count
@@ -345,6 +356,9 @@ final class Block {
     OpenTransaction tx = atStore();
     journal.ifPresent(Journal::setSavepoint);
     var undos = new ArrayList<>(List.of(state.savepoint(), sessionSavepoint(), undoOthers));
+    if (savepoints.size() >= BUFFERING_SAVEPOINTS_MAX && tx.growth().isStaged()) {
+      tx.growth().stage();
+    }
     if (!beganReadOnly) {
       Transaction.Mark mark = tx.mark();
       undos.add(() -> tx.undoTo(mark));
@@ -354,7 +368,7 @@ final class Block {
     if (isReadCommitted) {
       undos.add(RowLocks.savepoint(tx));
     }
-    savepoints.add(new Savepoint(name, undos, undoOthers));
+    savepoints.add(new Savepoint(name, undos));
   }
 
   void rollbackTo(String name) {
@@ -398,27 +412,6 @@ final class Block {
       throw failed;
     } finally {
       end();
-    }
-  }
-
-  /// Commits what the transaction has done so far, runs work outside it, and goes on in a new one.
-  /// Its savepoints keep their names, and all mark the start of that.
-  <T> T suspended(Portal portal, Supplier<T> work) {
-    List<Savepoint> named = List.copyOf(savepoints);
-    savepoints.clear(); // After a failed commit, there is nothing to roll back to.
-    try {
-      commitAtStore(portal);
-    } finally {
-      leaveStore();
-    }
-    state.forgetCommitted();
-    try {
-      return work.get();
-    } finally {
-      restoreSession = sessionSavepoint();
-      state.catalog = environment.catalogs.confirmed();
-      state.temporary.restore(environment.temporary);
-      named.forEach(one -> setSavepoint(one.name(), one.undoOthers()));
     }
   }
 

@@ -57,7 +57,7 @@ final class Cancellation {
     var _ = begin(limit);
   }
 
-  /// Gives the running statement its full time again, for one more of its pieces.
+  /// Gives the running statement its full time again.
   synchronized void restartTimeout() {
     Object running = statement;
     if (running != null && cause == null && !timeout.isZero()) {

@@ -131,20 +131,12 @@ final class Commands {
 
   private StatementResult run(
       Prepared statement, Function<Running, List<@Nullable Object>> parameters, Portal portal) {
-    return new LargeChanges(environment, transactions, portal)
-        .change(
-            statement,
-            parameters,
-            () -> {
-              transactions.run(
-                  statement,
-                  running ->
-                      statement
-                          .plan(running)
-                          .execute(parameters.apply(running), running, running.memory()),
-                  portal);
-              return portal.result();
-            });
+    transactions.run(
+        statement,
+        running ->
+            statement.plan(running).execute(parameters.apply(running), running, running.memory()),
+        portal);
+    return portal.result();
   }
 
   private StatementResult run(Statement utility, Portal portal) {
@@ -152,9 +144,7 @@ final class Commands {
     // change in them would fail the commit.
     var host =
         new Steps(transactions, environment, portal, utility instanceof Control.SetConstraints);
-    StatementResult result =
-        new LargeChanges(environment, transactions, portal)
-            .utility(utility, () -> Utilities.run(utility, host));
+    StatementResult result = Utilities.run(utility, host);
     if (utility instanceof SchemaStatement.AlterTable alter) {
       transactions.disabledKeys.observe(alter, host);
     }

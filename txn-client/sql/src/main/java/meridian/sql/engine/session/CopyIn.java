@@ -4,13 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.client.MeridianException;
-import meridian.model.Limits;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.RowBuffer;
-import meridian.sql.engine.pieces.DividedCopy;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SqlState;
@@ -20,13 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// A running COPY FROM STDIN, to which [Session#write] passes the data. It keeps the rows until it
 /// loads them, because a statement that starts again needs them again.
 public final class CopyIn {
-
-  /// Escapes can make the data several times as large as the stored rows. Beyond this size, an
-  /// atomic COPY is refused without waiting for its end.
-  private static final long ATOMIC_BYTES_MAX = 10L * Limits.TXN_BYTES_MAX;
-
-  private static final String HINT =
-      "SET meridian.copy = pieces lets COPY commit in several transactions";
 
   private final Request.CopyIn request;
   private final Copy copy;
@@ -38,9 +29,6 @@ public final class CopyIn {
 
   /// The received rows, in which each field is an array of bytes.
   private final RowBuffer rows;
-
-  /// Takes the rows instead if they may commit in pieces.
-  private final Optional<DividedCopy> pieces;
 
   private long received;
 
@@ -64,10 +52,6 @@ public final class CopyIn {
     Memory memory = environment.options.memory().get();
     portal.onClose(memory::close);
     this.rows = new RowBuffer(memory.open());
-    this.pieces =
-        environment.settings.allowsPieces(Setting.COPY)
-            ? Optional.of(new DividedCopy(this::commitPiece, environment.steps))
-            : Optional.empty();
   }
 
   public Format format() {
@@ -82,11 +66,7 @@ public final class CopyIn {
     environment.cancellation.check();
 
     portal.copiedBytes += data.length;
-    if (pieces.isEmpty() && portal.copiedBytes > ATOMIC_BYTES_MAX) {
-      throw SqlState.PROGRAM_LIMIT_EXCEEDED
-          .error("the data of COPY is too large for one transaction")
-          .with(SqlError.Part.HINT, HINT);
-    }
+    transactions.block().ifPresent(Block::touch);
     feed.add(copy.lineEncoding().toUtf8(data));
     readRows();
   }
@@ -95,13 +75,7 @@ public final class CopyIn {
     feed.end();
     readRows();
     feed.close();
-    portal.setResult(
-        pieces.isPresent()
-            ? StatementResult.of("COPY", located(pieces.get()::finish))
-            : located(
-                () ->
-                    new LargeChanges(environment, transactions, portal)
-                        .withHint(() -> load(rows::reader), () -> HINT)));
+    portal.setResult(located(this::load));
   }
 
   private void readRows() {
@@ -112,7 +86,7 @@ public final class CopyIn {
       var _ =
           located(
               () -> {
-                pieces.ifPresentOrElse(all -> all.add(row), () -> rows.add(row));
+                rows.add(row);
                 return true;
               });
     }
@@ -122,7 +96,7 @@ public final class CopyIn {
     try {
       return feed.next().map(row -> row.stream().map(field -> field.orElse(null)).toArray());
     } catch (SqlError malformed) {
-      throw malformed.inRow(received + 1 - committed());
+      throw malformed.inRow(received + 1);
     }
   }
 
@@ -130,14 +104,7 @@ public final class CopyIn {
     return PreparedQuery.copy(request.table(), request.columns(), context.catalog(), context);
   }
 
-  private long commitPiece(List<@Nullable Object[]> piece) {
-    long stored =
-        transactions.suspended(portal, () -> load(() -> Batches.of(piece.iterator())).count());
-    environment.cancellation.restartTimeout();
-    return stored;
-  }
-
-  private StatementResult load(Supplier<Batches> data) {
+  private StatementResult load() {
     return environment.awaitingLocks(
         () ->
             transactions.write(
@@ -146,7 +113,7 @@ public final class CopyIn {
                 false,
                 running -> {
                   PreparedQuery plan = plan(running);
-                  Batches values = parsed(data.get(), plan.inputColumns(), running);
+                  Batches values = parsed(rows.reader(), plan.inputColumns(), running);
                   return plan.load(values, running, running.memory());
                 }));
   }
@@ -185,12 +152,7 @@ public final class CopyIn {
     return row;
   }
 
-  private long committed() {
-    return pieces.map(DividedCopy::committed).orElse(0L);
-  }
-
-  /// Adds to the error of some work its row, which is counted from the first that has not been
-  /// committed, and how many have been.
+  /// Adds its row to the error of some work.
   private <T> T located(Supplier<T> work) {
     try {
       return work.get();
@@ -202,12 +164,8 @@ public final class CopyIn {
   }
 
   private SqlError located(SqlError error) {
-    portal.hasCommitted = false; // Only earlier pieces have, and the error says so.
     var place = new StringBuilder("COPY ").append(request.table().name().getLast());
-    error.row().ifPresent(row -> place.append(", row ").append(committed() + row));
-    if (pieces.isPresent()) {
-      place.append("; the first ").append(committed()).append(" rows have been committed");
-    }
+    error.row().ifPresent(row -> place.append(", row ").append(row));
     return error.leaving(place.toString());
   }
 }

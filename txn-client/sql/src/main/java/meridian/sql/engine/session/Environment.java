@@ -52,7 +52,7 @@ final class Environment {
   final Session.Options options;
   final Settings settings;
   final Cancellation cancellation = new Cancellation();
-  final Steps steps = new Steps(this::afterStep, cancellation::check);
+  final Steps steps = new Steps(cancellation::check);
   final RoundTripReport roundTrips = new RoundTripReport();
   final Catalogs catalogs;
   final Statistics statistics;
@@ -122,9 +122,11 @@ final class Environment {
         .toList();
   }
 
-  /// A statement that may commit in pieces has the whole `statement_timeout` for each of them.
-  private void afterStep() {
-    if (settings.allowsPieces(Setting.LARGE_CHANGES)) {
+  /// Reports the progress of a large statement. A gateway's default timeout starts again, so that
+  /// it limits no statement's size.
+  void reportWritten(long keys) {
+    steps.report("writing keys", keys);
+    if (timeout().equals(Session.GATEWAY_TIMEOUT)) {
       cancellation.restartTimeout();
     }
   }
@@ -142,7 +144,7 @@ final class Environment {
   }
 
   /// Returns the connection with a timeout that `statement_timeout` may have extended, up to the
-  /// lifetime of a transaction.
+  /// limit for one operation.
   Database store() {
     long millis = Math.min(timeout().toMillis(), Limits.TXN_MILLIS_MAX);
     if (millis <= kv.options().timeout().toMillis()) {

@@ -49,7 +49,7 @@ record Guard(Environment environment, Transactions transactions, StatementBatch 
     try {
       return environment.cancellation.during(environment.timeout(), work);
     } catch (RuntimeException failed) {
-      RuntimeException reported = transactions.reported(translated(failed));
+      RuntimeException reported = translated(failed);
       fail();
       throw reported;
     } finally {

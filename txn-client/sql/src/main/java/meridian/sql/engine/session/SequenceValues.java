@@ -68,6 +68,10 @@ record SequenceValues(
     if (Temporary.has(sequence.number())) {
       return transaction.temporary.counters.merge(sequence.number(), 1L, Long::sum);
     }
+    return transaction.draws.draw(sequence.number(), () -> reserveFresh(sequence));
+  }
+
+  private long reserveFresh(Definition.Sequence sequence) {
     double all = ((double) sequence.most() - sequence.least()) / Math.abs((double) sequence.step());
     long blockMax = (long) Math.max(1, all / BLOCKS_MIN);
     return transaction

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 public final class Session implements AutoCloseable {
+  /// The `statement_timeout` of a gateway, unless a session chooses another.
+  public static final Duration GATEWAY_TIMEOUT = Duration.ofMinutes(1);
+
   /// What the session's owner supplies.
   ///
   /// @param memory gives each run of a statement its memory

@@ -129,11 +129,6 @@ final class Settings {
     return get(setting).equals("on");
   }
 
-  /// Whether `meridian.copy` or `meridian.large_changes` allows several transactions.
-  boolean allowsPieces(Setting setting) {
-    return get(setting).equals("pieces");
-  }
-
   Duration duration(Setting setting) {
     String text = get(setting);
     Map.Entry<String, Duration> known = durations.get(setting);

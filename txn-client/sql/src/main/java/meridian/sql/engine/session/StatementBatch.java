@@ -94,8 +94,7 @@ final class StatementBatch {
         || !(statement.request instanceof Request.Data(var parsed))
         || !(parsed.statement() instanceof Statement.Change)
         || parsed.asOf().isPresent()
-        || settings.isOn(Setting.TRANSACTION_READ_ONLY)
-        || settings.allowsPieces(Setting.LARGE_CHANGES)) {
+        || settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
       return false;
     }
     PreparedQuery plan = transactions.bind(statement::plan);

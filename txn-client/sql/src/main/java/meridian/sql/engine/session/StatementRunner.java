@@ -1,11 +1,15 @@
 package meridian.sql.engine.session;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import meridian.client.Growth;
 import meridian.client.PermanentException;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.model.ErrorReason;
+import meridian.model.Limits;
 import meridian.sql.catalog.MissingDefinitions;
 import meridian.sql.engine.table.Isolation;
 import meridian.sql.engine.table.Rerun;
@@ -15,7 +19,12 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
 /// Runs one statement in one transaction. It starts again only if a definition is missing or has
-/// changed, or a row that the statement locks.
+/// changed, or a row that the statement locks, or once it proves to be large.
+///
+/// A small statement keeps all its reads, so that it can lock rows one by one and validate only
+/// what its level requires. A *large* one exceeds the transaction's buffer. It holds each range
+/// before it reads it instead, and so can neither miss a commit nor lose a conflict to a later
+/// writer.
 ///
 /// @param writer the same transaction as `tx`, unless the statement may not write
 /// @param isolation empty if the statement locks no rows, and all its reads are validated
@@ -28,18 +37,64 @@ record StatementRunner(
 
   /// Leaves no effect in the transaction if it throws.
   <T> T run(Portal portal, boolean isQuery, Function<Running, T> work) {
+    Growth growth = tx.growth();
+    state.draws.clear();
+    // The retry of a large transaction begins with stages, and a schema change locks no rows.
+    boolean isLarge =
+        (isolation.map(Isolation::isWholeTransaction).orElse(true) && growth.isStaged())
+            || (portal.copiedBytes > Limits.TXN_BYTES_MAX && growth.isPossible());
+    for (boolean mayEmpty = true; !isLarge; mayEmpty = false) {
+      boolean isCrowded = growth.isHalfFull();
+      Map<Long, Long> counters = Map.copyOf(state.counters);
+      Map<Long, Long> temporaryCounters = Map.copyOf(state.temporary.counters);
+      growth.pause(true);
+      try {
+        return run(portal, isQuery, work, Optional.empty());
+      } catch (PermanentException refused) {
+        if (!refused.isTransactionTooLarge() || portal.cost.hasBudget() || !growth.isPossible()) {
+          throw refused;
+        }
+      } finally {
+        growth.pause(false);
+      }
+      state.isLarge = true;
+      state.counters.putAll(counters);
+      state.temporary.counters.putAll(temporaryCounters);
+      state.draws.repeat();
+      isLarge = !(isCrowded && mayEmpty);
+      if (!isLarge) {
+        growth.empty(); // The earlier statements may be to blame.
+      }
+    }
+    state.isLarge = true;
+    if (!isQuery || tx.snapshot().isEmpty()) {
+      growth.stage();
+    }
+    Supplier<Storage.Large> large =
+        () ->
+            new Storage.Large(
+                portal.memory(), new Planning(environment, state), environment::reportWritten);
+    return run(portal, isQuery, work, Optional.of(large));
+  }
+
+  private <T> T run(
+      Portal portal,
+      boolean isQuery,
+      Function<Running, T> work,
+      Optional<Supplier<Storage.Large>> large) {
     Optional<RowLocks> locks =
-        isolation.map(
-            how ->
-                new RowLocks(
-                    tx,
-                    how,
-                    isQuery,
-                    key -> StoreErrors.tableOf(key, state.catalog),
-                    environment.locks::count));
+        isolation
+            .filter(_ -> large.isEmpty())
+            .map(
+                how ->
+                    new RowLocks(
+                        tx,
+                        how,
+                        isQuery,
+                        key -> StoreErrors.tableOf(key, state.catalog),
+                        environment.locks::count));
     environment.locks.orderBefore(tx);
-    Runnable abandon =
-        locks.isPresent() || portal.cost.limitsScans() ? RowLocks.abandonment(tx, locks) : () -> {};
+    Runnable abandon = locks.map(RowLocks::abandonment).orElseGet(() -> tx.growth().abandonment());
     try {
       boolean hasReloaded = false;
       int extensions = 0;
@@ -54,7 +109,8 @@ record StatementRunner(
                 state.deferred,
                 state.temporary.rows,
                 environment.home(state.catalog),
-                portal.cost);
+                portal.cost,
+                large.map(Supplier::get));
         var running = new Running(environment, state, storage, writer, portal);
         Runnable undo = running.savepoint();
         Runnable dropNotices = environment.rerunPoint();
@@ -77,6 +133,7 @@ record StatementRunner(
         } catch (RuntimeException failed) {
           undo.run();
           if (failed instanceof PermanentException limit && limit.isTransactionTooLarge()) {
+            dropNotices.run();
             abandon.run();
           }
           throw failed;

@@ -29,6 +29,11 @@ final class TransactionState {
   boolean hasDefined;
   NewLabels newLabels = NewLabels.NONE;
 
+  /// Whether it has outgrown its buffer, which makes a replay too expensive.
+  boolean isLarge;
+
+  final RepeatedDraws draws = new RepeatedDraws();
+
   /// The numbers of the sequences that it has dropped, and of its records of keys to delete.
   final Set<Long> drops = new HashSet<>();
 
@@ -57,7 +62,7 @@ final class TransactionState {
 
   /// Whether a replay may run its statements again.
   boolean isRepeatable() {
-    return !hasDefined && !hasActedOutside && counters.isEmpty();
+    return !hasDefined && !isLarge && !hasActedOutside && counters.isEmpty();
   }
 
   void restart(long sequence, long taken) {
@@ -81,14 +86,6 @@ final class TransactionState {
       }
       restoreChecks.run();
     };
-  }
-
-  /// Continues after a commit, as the state of a new transaction with the same time and modes.
-  void forgetCommitted() {
-    hasDefined = false;
-    newLabels = NewLabels.NONE;
-    counters.clear();
-    restartUndos.clear();
   }
 
   /// Writes the counters, just before the commit.

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import meridian.client.PermanentException;
 import meridian.client.Snapshot;
 import meridian.model.KeyRange;
@@ -15,7 +14,6 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.eval.RowBuffer;
-import meridian.sql.engine.pieces.TooLarge;
 import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.types.Field;
@@ -47,9 +45,6 @@ final class Transactions {
   private Optional<Block> bypassed = Optional.empty();
 
   private final BlockHistory history = new BlockHistory();
-
-  /// Whether a statement in pieces has committed the beginning of the block.
-  private boolean hasCommittedPart;
 
   Transactions(Environment environment) {
     this.environment = environment;
@@ -108,14 +103,6 @@ final class Transactions {
     }
   }
 
-  /// Returns the error to report. A conflict asks the client to repeat the transaction, which would
-  /// apply any committed part of it twice.
-  RuntimeException reported(RuntimeException failure) {
-    return hasCommittedPart && failure instanceof SqlError error && error.state().startsWith("40")
-        ? LargeChanges.unfinished("the transaction", "its beginning has been committed", error)
-        : failure;
-  }
-
   /// Aborts the transaction after an error.
   void fail() {
     block.ifPresent(Block::fail);
@@ -170,7 +157,6 @@ final class Transactions {
         ending.get().commit(portal);
         history.setFailed(false);
       }
-      hasCommittedPart = false;
       hasCommitted = true;
     } finally {
       cursors.endTransaction(hasCommitted);
@@ -178,7 +164,6 @@ final class Transactions {
   }
 
   void rollback() {
-    hasCommittedPart = false;
     try {
       leave()
           .ifPresent(
@@ -305,12 +290,18 @@ final class Transactions {
               ? block.get().run(portal, true, true, whole)
               : autocommit.read(portal, plan.isOneRequest(), whole));
     } catch (Rerun | PermanentException failed) {
-      if (!TooLarge.explains(failed)) {
+      if (!isTooLarge(failed)) {
         throw failed;
       }
       portal.cost.removeBudget();
       streamPresent(work, portal);
     }
+  }
+
+  private static boolean isTooLarge(RuntimeException failure) {
+    return failure instanceof Rerun ended
+        ? ended.reason() == Rerun.Cause.TOO_LARGE
+        : failure instanceof PermanentException limit && limit.isTransactionTooLarge();
   }
 
   private void streamPresent(Function<Running, StatementResult> work, Portal portal) {
@@ -330,27 +321,6 @@ final class Transactions {
     T result = autocommit.write(portal, locksRows, isQuery, work);
     portal.hasCommitted |= !isQuery;
     return result;
-  }
-
-  /// Commits what any open block has done so far, and runs work outside it, with the same `now()`.
-  <T> T suspended(Portal portal, Supplier<T> work) {
-    Optional<Block> open = block;
-    if (open.isEmpty()) {
-      return work.get();
-    }
-    portal.time = open.get().state.time;
-    block = Optional.empty();
-    try {
-      return open.get()
-          .suspended(
-              portal,
-              () -> {
-                hasCommittedPart = true;
-                return work.get();
-              });
-    } finally {
-      block = open;
-    }
   }
 
   /// A run in a transaction may have to start again, so the client sees no row before its end.

@@ -65,7 +65,7 @@ public final class Backfill {
     writer()
         .readAhead(
             rows.stream().map(row -> new RowWriter.Proposal(Optional.empty(), row)).toList(),
-            RowWriter.Expectation.FREE_KEYS,
+            RowWriter.Expectation.FREE_RANGES,
             List.of());
     rows.forEach(row -> writer().insert(writer().completeStored(row)));
   }

@@ -72,6 +72,11 @@ final class Concealment {
     } while (!left.isEmpty());
   }
 
+  /// Frees the memory of the gaps, in a run that takes no locks and so never asks for them.
+  void forgetGaps() {
+    gaps.clear();
+  }
+
   /// Returns the range that has been read in place of a search.
   KeyRange gap(KeyRange search) {
     return gaps.getOrDefault(search, search);

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import meridian.client.Known;
 import meridian.client.Result;
 import meridian.model.Limits;
@@ -18,11 +17,9 @@ public final class Cost {
   private long keys;
   private long bytes;
   private long rowsScanned;
-  private long scannedBeforeRun;
   private int runs;
   private int attempts = 1;
   private List<ShardId> shards = List.of();
-  private long scannedMax = Long.MAX_VALUE;
   private long keysMax = Long.MAX_VALUE;
   private BooleanSupplier isLate = () -> false;
 
@@ -61,20 +58,6 @@ public final class Cost {
     shards = result.shards();
   }
 
-  /// Runs some work, which ends with a [Rerun] if one of its runs scans more rows.
-  public <T> T limitingScans(long rows, Supplier<T> work) {
-    scannedMax = rows;
-    try {
-      return work.get();
-    } finally {
-      scannedMax = Long.MAX_VALUE;
-    }
-  }
-
-  public boolean limitsScans() {
-    return scannedMax < Long.MAX_VALUE;
-  }
-
   /// Makes the run end with a [Rerun] once it has read or returned more, or taken longer.
   public void setBudget(long keyCount, Duration time, InstantSource clock) {
     keysMax = keyCount;
@@ -82,12 +65,17 @@ public final class Cost {
     isLate = () -> clock.millis() > deadlineMillis;
   }
 
+  /// Whether the run ends once it has read some amount.
+  public boolean hasBudget() {
+    return keysMax < Long.MAX_VALUE;
+  }
+
   public void removeBudget() {
     keysMax = Long.MAX_VALUE;
   }
 
   public void checkBudget() {
-    if (keysMax < Long.MAX_VALUE
+    if (hasBudget()
         && (keys > keysMax || bytes > Limits.TXN_READ_BYTES_MAX / 4 || isLate.getAsBoolean())) {
       throw new Rerun(Rerun.Cause.TOO_LARGE);
     }
@@ -101,19 +89,10 @@ public final class Cost {
 
   void countRun() {
     runs++;
-    scannedBeforeRun = rowsScanned;
   }
 
   void countScanned(int rows) {
     rowsScanned += rows;
-    if (rowsScanned - scannedBeforeRun > scannedMax) {
-      throw new Rerun(Rerun.Cause.TOO_LARGE);
-    }
-  }
-
-  /// Whether the run ends once it has read some amount.
-  boolean hasBudget() {
-    return limitsScans() || keysMax < Long.MAX_VALUE;
   }
 
   /// Notes a range whose rows the servers have counted. Like an empty search, it counts as one key.

@@ -126,11 +126,11 @@ public final class ForeignKey {
   }
 
   /// Returns the values that the children of an updated parent take.
-  public List<@Nullable Object> childValues(StoredRow parentRow, Context context) {
+  public List<@Nullable Object> childValues(@Nullable Object[] parentRow, Context context) {
     List<Integer> positions = parent.description().positions(definition.parentPlaces());
     var values = new ArrayList<@Nullable Object>();
     for (int i = 0; i < positions.size(); i++) {
-      Object value = parentRow.values()[positions.get(i)];
+      Object value = parentRow[positions.get(i)];
       values.add(
           KeyValues.assigned(value, parents.fields().get(i), children.fields().get(i), context));
     }

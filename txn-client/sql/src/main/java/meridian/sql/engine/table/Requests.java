@@ -32,6 +32,7 @@ final class Requests {
 
   private final Source source;
   private final Cost cost;
+  private final boolean isUnlimited;
   private final Optional<Concealment> concealment;
   private final Map<Key, Long> unchecked = new LinkedHashMap<>();
   private final Set<Key> expected = new HashSet<>();
@@ -40,11 +41,13 @@ final class Requests {
   private final Set<Wanted> missed = new LinkedHashSet<>();
   private long misses;
 
-  /// Whether a batch has exceeded what a transaction on the snapshot can read.
+  /// Whether a batch has exceeded what one operation can read.
   private boolean hasLargeRows;
 
   /// @param concealment empty for a snapshot, whose reads no log records
-  Requests(Source source, Optional<Concealment> concealment, Cost cost) {
+  /// @param isUnlimited whether earlier reads leave memory, so that a batch can be read in parts
+  Requests(Source source, Optional<Concealment> concealment, Cost cost, boolean isUnlimited) {
+    this.isUnlimited = isUnlimited;
     this.source = source;
     this.concealment = concealment;
     this.cost = cost;
@@ -120,10 +123,13 @@ final class Requests {
     if (searches.isEmpty() && unchecked.isEmpty()) {
       return List.of();
     }
+    if (isUnlimited) {
+      concealment.ifPresent(Concealment::forgetGaps);
+    }
     try {
       return hasLargeRows ? readInParts(searches) : source.with(tx -> read(tx, searches));
     } catch (PermanentException refused) {
-      if (concealment.isPresent() || hasLargeRows || !refused.isTransactionTooLarge()) {
+      if (!isUnlimited || hasLargeRows || !refused.isTransactionTooLarge()) {
         throw refused;
       }
       hasLargeRows = true;
@@ -131,7 +137,7 @@ final class Requests {
     }
   }
 
-  /// Reads in as many transactions as the largest rows need. A snapshot lends any number of them.
+  /// Reads in as many operations as the largest rows need.
   private List<Known> readInParts(List<Wanted> searches) {
     var pages = new ArrayList<Known>();
     do {

@@ -1,7 +1,6 @@
 package meridian.sql.engine.table;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -258,10 +257,7 @@ public final class RowLocks implements AutoCloseable {
 
   /// Returns an action that discards the reads of a statement which has been abandoned, because its
   /// scan would make the transaction conflict with every writer.
-  ///
-  /// @param locks those of the statement, if it takes any
-  public static Runnable abandonment(ReadTransaction tx, Optional<RowLocks> locks) {
-    StatementScope scope = locks.map(all -> all.scope).orElseGet(tx::beginStatement);
+  public Runnable abandonment() {
     return () -> scope.restart(Validation::isOfTable);
   }
 

@@ -45,6 +45,9 @@ public final class RowWriter {
   /// The keys that were read ahead, and had no value then.
   private final Set<Key> free = new HashSet<>();
 
+  /// The number of the statement's writes at that time.
+  private long freeAsOf;
+
   /// The row numbers that were read ahead.
   private final ArrayDeque<Value> numbers = new ArrayDeque<>();
 
@@ -94,7 +97,7 @@ public final class RowWriter {
   /// Makes the statement lock a row even if it does not change it.
   public void lock(StoredRow row) {
     if (!table.isTemporary()) {
-      storage.footprint().changedRows.add(table.rowKey(row.suffix()));
+      storage.forLocks(run -> run.changedRows.add(table.rowKey(row.suffix())));
     }
   }
 
@@ -117,6 +120,7 @@ public final class RowWriter {
   public void readAhead(
       List<Proposal> proposals, Expectation expectation, List<ForeignKey.Doubt> checks) {
     free.clear();
+    freeAsOf = storage.writeCount();
     if (table.isTemporary()) {
       return;
     }
@@ -128,7 +132,7 @@ public final class RowWriter {
         // The row fails when its turn comes, unless a trigger changes it.
       }
     }
-    storage.footprint().uniqueKeys.addAll(keys);
+    storage.forLocks(run -> run.uniqueKeys.addAll(keys));
     List<KeySpans.Span> spans = KeySpans.of(List.copyOf(keys), expectation);
     List<Storage.Page> pages =
         latest.read(
@@ -260,7 +264,7 @@ public final class RowWriter {
   private void add(StoredIndex index, IndexEntry entry, StoredRow row) {
     if (entry.isUnique()) {
       if (!table.isTemporary()) {
-        storage.footprint().uniqueKeys.add(entry.key());
+        storage.forLocks(run -> run.uniqueKeys.add(entry.key()));
       }
       if (get(entry.key()).isPresent()) {
         RowRules.Keys keys = rules.keys(index);
@@ -348,7 +352,7 @@ public final class RowWriter {
   }
 
   private Optional<Value> get(Key key) {
-    return free.contains(key) && !storage.footprint().written.contains(key)
+    return free.contains(key) && !storage.hasWritten(key, freeAsOf)
         ? Optional.empty()
         : latest.getAll(List.of(key)).getFirst();
   }

@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import meridian.client.Database;
 import meridian.client.Known;
@@ -25,6 +27,8 @@ import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Temporary;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.types.Context;
 import meridian.txn.Entry;
 
 /// A command's access to its transaction. It reads the transaction's state at the start of the
@@ -58,14 +62,24 @@ public final class Storage {
       Footprint footprint,
       WriteLog log,
       BooleanSupplier isUpgraded,
-      Optional<Snapshot> snapshot) {}
+      Optional<Snapshot> snapshot,
+      Optional<Large> large) {}
+
+  /// What a run needs that may exceed its transaction's buffer. It locks no rows one by one, and
+  /// keeps nothing in memory for each.
+  ///
+  /// @param progress receives the number of keys written so far
+  public record Large(Memory memory, Context context, LongConsumer progress) {}
 
   /// The first entries of a range.
   ///
   /// @param left the keys that remain to be read
   record Page(List<Entry> entries, KeyRange left) {}
 
-  private static final int LATEST = Integer.MAX_VALUE;
+  private static final long LATEST = Long.MAX_VALUE;
+
+  /// How many keys a large statement writes between two reports of its progress.
+  private static final int REPORTED_KEYS = 20_000;
 
   /// Each counted range takes a round trip, whereas one round reads the rows of a thousand.
   private static final int COUNTED_RANGES_MAX = 8;
@@ -73,11 +87,15 @@ public final class Storage {
   private final Run run;
 
   /// The position in the log from which on it sees no writes.
-  private final int position;
+  private final long position;
 
   private final Purpose purpose;
 
-  private Storage(Run run, int position, Purpose purpose) {
+  /// Identifies its writes in the log.
+  private final long command;
+
+  private Storage(Run run, long position, Purpose purpose) {
+    this.command = run.log().newCommand();
     this.run = run;
     this.position = position;
     this.purpose = purpose;
@@ -94,10 +112,12 @@ public final class Storage {
       DeferredChecks deferred,
       TemporaryRows temporary,
       long home,
-      Cost cost) {
+      Cost cost,
+      Optional<Large> large) {
     var concealment = new Concealment(kv);
-    var requests = new Requests(reader -> reader.apply(tx), Optional.of(concealment), cost);
-    var log = new WriteLog();
+    var requests =
+        new Requests(reader -> reader.apply(tx), Optional.of(concealment), cost, large.isPresent());
+    var log = new WriteLog(large.map(one -> new SpilledWrites(one.memory(), one.context())));
     var footprint = new Footprint(log.keys(), concealment::gap);
     locks.ifPresent(all -> all.beginRun(footprint));
     cost.countRun();
@@ -112,7 +132,8 @@ public final class Storage {
             footprint,
             log,
             askedOnce(kv),
-            Optional.empty()),
+            Optional.empty(),
+            large),
         0,
         Purpose.QUERY);
   }
@@ -121,7 +142,7 @@ public final class Storage {
   public static Storage of(
       Database kv, Snapshot snapshot, TemporaryRows temporary, long home, Cost cost) {
     var requests =
-        new Requests(reader -> kv.reading(snapshot.reads(), reader), Optional.empty(), cost);
+        new Requests(reader -> kv.reading(snapshot.reads(), reader), Optional.empty(), cost, true);
     cost.countRun();
     return new Storage(
         new Run(
@@ -132,9 +153,10 @@ public final class Storage {
             temporary,
             home,
             new Footprint(Set.of(), UnaryOperator.identity()),
-            new WriteLog(),
+            new WriteLog(Optional.empty()),
             askedOnce(kv),
-            Optional.of(snapshot)),
+            Optional.of(snapshot),
+            Optional.empty()),
         0,
         Purpose.QUERY);
   }
@@ -209,6 +231,10 @@ public final class Storage {
     return run.locks();
   }
 
+  public boolean isLarge() {
+    return run.large().isPresent();
+  }
+
   public DeferredChecks deferred() {
     return run.deferred();
   }
@@ -266,7 +292,7 @@ public final class Storage {
   /// Returns an action that undoes the later writes.
   public Runnable savepoint() {
     Optional<Transaction.Mark> mark = run.writer().map(Transaction::mark);
-    int writes = run.log().position();
+    long writes = run.log().position();
     Runnable restoreChecks = run.deferred().savepoint();
     return () -> {
       mark.ifPresent(one -> run.writer().orElseThrow().undoTo(one));
@@ -380,18 +406,22 @@ public final class Storage {
     KeyRange range = search.range();
     List<Entry> rows = known.rows();
     KeyRange covered = range;
-    KeyRange left = KeyRange.NONE;
     if (!known.isWhole() && rows.isEmpty()) {
       return new Page(rows, range);
     }
     if (!known.isWhole() || (search.limit() > 0 && rows.size() >= search.limit())) {
       Key cut = search.reverse() ? rows.getLast().key() : rows.getLast().key().next();
-      KeyRange below = KeyRange.of(range.start(), cut);
-      KeyRange above = new KeyRange(cut, range.end());
-      covered = search.reverse() ? above : below;
-      left = search.reverse() ? below : above;
+      covered = search.reverse() ? new KeyRange(cut, range.end()) : KeyRange.of(range.start(), cut);
     }
-    return new Page(run.log().asOf(position, covered, rows, search.reverse()), left);
+    WriteLog.Past past = run.log().asOf(position, covered, rows, search.reverse());
+    if (past.covered().equals(range)) {
+      return new Page(past.entries(), KeyRange.NONE);
+    }
+    return new Page(
+        past.entries(),
+        search.reverse()
+            ? KeyRange.of(range.start(), past.covered().start())
+            : new KeyRange(past.covered().end().orElseThrow(), range.end()));
   }
 
   /// Returns the value of each key.
@@ -410,13 +440,32 @@ public final class Storage {
   void write(Key key, Optional<Value> before, Optional<Value> after) {
     Transaction tx = run.writer().orElseThrow();
     after.ifPresentOrElse(value -> tx.put(key, value), () -> tx.delete(key));
-    run.log().add(key, before, this);
+    run.log().add(key, before, command);
+    if (isLarge() && run.log().position() % REPORTED_KEYS == 0) {
+      run.large().orElseThrow().progress().accept(run.log().position());
+    }
+  }
+
+  /// Returns the number of the statement's writes so far.
+  long writeCount() {
+    return run.log().position();
+  }
+
+  boolean hasWritten(Key key, long sinceCount) {
+    return run.log().firstWriter(key, sinceCount).isPresent();
+  }
+
+  /// Notes something that only the statement's row locks need.
+  void forLocks(Consumer<Footprint> note) {
+    if (run.locks().isPresent()) {
+      note.accept(run.footprint());
+    }
   }
 
   /// Like [#write], for a key of a temporary table.
   void writeTemporary(Key key, Optional<Value> before, Optional<Value> after) {
     run.temporary().write(key, after);
-    run.log().add(key, before, this);
+    run.log().add(key, before, command);
   }
 
   /// Who has changed a row since a command began.
@@ -430,7 +479,7 @@ public final class Storage {
   Changer changerOf(Key key) {
     return run.log()
         .firstWriter(key, position)
-        .map(command -> command.equals(this) ? Changer.THIS_COMMAND : Changer.NESTED_COMMAND)
+        .map(first -> first == command ? Changer.THIS_COMMAND : Changer.NESTED_COMMAND)
         .orElse(Changer.NOBODY);
   }
 }
