@@ -11,7 +11,7 @@ import meridian.txn.ClientMessage.ShardRead;
 
 /// The reads whose rows have left an attempt's buffer, in bounded memory. Each shard's reads become
 /// a few wider ones at the earliest of their slots, which are valid only if all of them are (rule
-/// C46).
+/// L66).
 record EvictedReads(List<ShardRead> reads) {
   private static final Comparator<ShardRead> BY_SOURCE =
       Comparator.comparing(ShardRead::shard).thenComparingInt(ShardRead::generation);

@@ -6,7 +6,7 @@ import meridian.model.Timestamp;
 
 /// Looks after an attempt that may last longer than servers keep history by themselves. It asks
 /// them to retain what the validation of its reads needs (rule G5), and ends it if its application
-/// has gone away (rule C47).
+/// has gone away (rule L67).
 final class LongAttempt {
   private static final long CHECK_MICROS = 5_000_000;
 

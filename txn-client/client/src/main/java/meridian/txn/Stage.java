@@ -194,7 +194,7 @@ final class Stage {
   }
 
   /// Takes back everything that is not known to be stored, so that it can be divided again. A
-  /// delayed copy of it may still be logged, which the rollback or the release undoes (rule C41).
+  /// delayed copy of it may still be logged, which the rollback or the release undoes (rule L61).
   private void onMoved(int number) {
     if (!requireNonNull(sent.get(number)).content().reads().isEmpty()) {
       calls.fail(

@@ -32,7 +32,7 @@ final class StageCalls {
   private final Consumer<Failure> whenFailed;
   private final Set<Call> pending = new LinkedHashSet<>();
 
-  /// The epoch in which the attempt has read its snapshot or used a stage (rule C45).
+  /// The epoch in which the attempt has read its snapshot or used a stage (rule L65).
   private Optional<Long> epochId;
 
   StageCalls(TxnRetryLoop run, Optional<Long> epochId, Consumer<Failure> whenFailed) {

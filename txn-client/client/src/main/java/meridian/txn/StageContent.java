@@ -48,7 +48,7 @@ record StageContent(List<ShardRead> reads, List<KeyRange> holds, List<Write> wri
   }
 
   /// Divides one shard's content. Reads get blocks of their own, because they alone cannot follow
-  /// their keys to another shard (rule C42).
+  /// their keys to another shard (rule L62).
   List<StageContent> blocks(int keysMax) {
     List<StageContent> blocks = new ArrayList<>();
     cut(reads, keysMax, read -> bytes(read.observed().range()), StageContent::reading, blocks);

@@ -23,7 +23,7 @@ import meridian.txn.Reading.Page;
 import meridian.txn.Reading.Row;
 
 /// Adapts the reads of an attempt to its stages. It holds a range before the range is read, so that
-/// no writer can overtake a long transaction (rule C43), and lays the staged writes over the pages
+/// no writer can overtake a long transaction (rule L63), and lays the staged writes over the pages
 /// that come back (rule S2).
 final class StagedReads {
   /// How often a read is repeated because its page [precedes its hold][#precedesHold].

@@ -23,7 +23,7 @@ import meridian.model.Write;
 
 /// The stages of one attempt, one for each shard. They take its reads and writes in *batches*. A
 /// batch is divided among the shards only once all earlier ones are stored, so the writes of a key
-/// keep their order even if its owner changes (rule C40).
+/// keep their order even if its owner changes (rule L60).
 final class Stages {
   private static final long RENEWAL_MICROS = StageRequest.LEASE_MILLIS * 1_000 / 4;
 
@@ -103,7 +103,7 @@ final class Stages {
     }
   }
 
-  /// Runs an action once everything so far is stored, and no lease can have lapsed (rule C44).
+  /// Runs an action once everything so far is stored, and no lease can have lapsed (rule L64).
   void whenStored(Runnable action, Consumer<RuntimeException> whenFailed) {
     if (isOpen) {
       enqueue(new Waiter(action, whenFailed));

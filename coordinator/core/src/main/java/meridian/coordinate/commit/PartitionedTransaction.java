@@ -70,7 +70,7 @@ record PartitionedTransaction(
     return commit.isolation().validatesReads() ? commit.reads() : List.of();
   }
 
-  /// Whether the map agrees with the stages, each of which lies in a shard of its own (rule C48).
+  /// Whether the map agrees with the stages, each of which lies in a shard of its own (rule L68).
   boolean hasOneReceiptPerShard(ShardMap map) {
     return writes.size() == commit.writes().size()
         && !Loops.any(commit.writes(), write -> !map.owner(write.key()).owns(write.keys()));
