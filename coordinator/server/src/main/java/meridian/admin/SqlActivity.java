@@ -16,6 +16,7 @@ public record SqlActivity(
   /// @param state as in `pg_stat_activity`
   /// @param query the running statement, or else the last one
   /// @param stateMillis how long the session has been in its state
+  /// @param progress how far a long statement has come
   public record Session(
       int pid,
       String gateway,
@@ -30,7 +31,8 @@ public record SqlActivity(
       Optional<Long> transactionStartedMillis,
       Optional<Long> queryStartedMillis,
       long stateChangedMillis,
-      long stateMillis) {
+      long stateMillis,
+      Optional<String> progress) {
     public static final String ACTIVE = "active";
     public static final String IDLE = "idle";
 

@@ -60,7 +60,7 @@ final class SqlCommands {
           one ->
               List.of(
                   one.pid(),
-                  one.state(),
+                  one.state() + one.progress().map(" (%s)"::formatted).orElse(""),
                   thousands(one.stateMillis()),
                   one.user(),
                   one.client(),

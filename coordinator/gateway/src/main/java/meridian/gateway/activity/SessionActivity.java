@@ -6,6 +6,7 @@ import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import meridian.admin.SqlActivity;
+import meridian.sql.engine.Steps;
 import meridian.sql.engine.session.Session;
 import meridian.sql.protocol.Observer.Phase;
 
@@ -38,6 +39,7 @@ public final class SessionActivity implements AutoCloseable {
   private Fingerprint statement = Fingerprint.NONE;
   private Optional<Long> transactionStartedMillis = Optional.empty();
   private Optional<Long> queryStartedMillis = Optional.empty();
+  private Optional<String> progress = Optional.empty();
   private long rows;
   private LongSupplier roundTrips = () -> 0;
 
@@ -91,6 +93,10 @@ public final class SessionActivity implements AutoCloseable {
     show(fingerprints.computeIfAbsent(sql, Fingerprint::of));
   }
 
+  public synchronized void advance(Steps.Progress to) {
+    progress = Optional.of(shown(to.activity()) + ": " + to.rows());
+  }
+
   public void count(long more) {
     rows += more;
   }
@@ -117,6 +123,7 @@ public final class SessionActivity implements AutoCloseable {
 
   private synchronized void activate() {
     statement = Fingerprint.PENDING;
+    progress = Optional.empty();
     state = SqlActivity.Session.ACTIVE;
     stateChangedMillis = System.currentTimeMillis();
     queryStartedMillis = Optional.of(stateChangedMillis);
@@ -129,6 +136,7 @@ public final class SessionActivity implements AutoCloseable {
 
   public synchronized void ready(Session.Status status, String applicationName) {
     application = applicationName;
+    progress = Optional.empty();
     state =
         switch (status) {
           case IDLE -> SqlActivity.Session.IDLE;
@@ -154,7 +162,8 @@ public final class SessionActivity implements AutoCloseable {
         transactionStartedMillis,
         queryStartedMillis,
         stateChangedMillis,
-        Math.max(0, System.currentTimeMillis() - stateChangedMillis));
+        Math.max(0, System.currentTimeMillis() - stateChangedMillis),
+        progress);
   }
 
   /// Bounds a name that a client has chosen, and keeps it on one line.

@@ -104,6 +104,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
         session.setPeers(new ActivityRows(view, session::warn));
         session.setClientTimeout(UNLIMITED);
         activity.countRoundTrips(session::wideAreaRoundTrips);
+        session.steps().onProgress(activity::advance);
         var wait = new IdleWait(backend, channel);
         session.onNews(wait::announceNews);
         boolean continues = true;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.admin.SqlRequest;
+import meridian.sql.engine.Steps;
 import meridian.sql.protocol.Observer.Phase;
 import org.junit.jupiter.api.Test;
 
@@ -54,16 +55,8 @@ class GatewayActivityTest {
   @Test
   void theRoundTripsOfPreparingCountForTheExecution() {
     var activity = new GatewayActivity(Long.MAX_VALUE);
-    var control =
-        new SessionActivity.Control() {
-          @Override
-          public void cancel() {}
-
-          @Override
-          public void terminate() {}
-        };
     var total = new AtomicLong(7);
-    try (var session = activity.open(new SessionActivity.Owner(1, "ada", "shop", ""), control)) {
+    try (var session = activity.open(new SessionActivity.Owner(1, "ada", "shop", ""), new NoControl())) {
       session.countRoundTrips(total::get);
       for (Phase phase : List.of(Phase.PREPARE, Phase.EXECUTE, Phase.EXECUTE)) {
         session.begin(phase, "table t");
@@ -74,6 +67,19 @@ class GatewayActivityTest {
     }
     var question = new SqlRequest.Question(Optional.empty(), true, Optional.empty());
     assertEquals(5, activity.answer(question).statements().getFirst().wideAreaRoundTrips());
+  }
+
+  @Test
+  void aSessionShowsProgressOnlyWhileItsStatementRuns() {
+    var activity = new GatewayActivity(Long.MAX_VALUE);
+    var owner = new SessionActivity.Owner(1, "ada", "shop", "");
+    try (var session = activity.open(owner, new NoControl())) {
+      session.begin(Phase.EXECUTE, "delete from t");
+      session.advance(new Steps.Progress("writing keys", 40_000));
+      assertEquals(Optional.of("writing keys: 40000"), session.snapshot().progress());
+      session.begin(Phase.EXECUTE, "table t");
+      assertEquals(Optional.empty(), session.snapshot().progress());
+    }
   }
 
   @Test
@@ -90,5 +96,13 @@ class GatewayActivityTest {
             .statements();
     assertTrue(kept.size() <= GatewayActivity.ROWS_MAX);
     assertTrue(kept.stream().anyMatch(one -> one.query().equals("table t0")));
+  }
+
+  private static final class NoControl implements SessionActivity.Control {
+    @Override
+    public void cancel() {}
+
+    @Override
+    public void terminate() {}
   }
 }
