@@ -244,6 +244,9 @@ final class Torture {
             case WatchClient.NAME -> new WatchClient(db, run, random, done.findings());
             case LockClient.NAME ->
                 new LockClient(db, () -> connectUnrecorded(number), run, random, done.findings());
+            case LargeTransactionClient.NAME ->
+                new LargeTransactionClient(
+                    db, () -> connectUnrecorded(number), run, i, random, done.findings());
             case RequestIdClient.NAME ->
                 new RequestIdClient(
                     db,

@@ -113,7 +113,7 @@ final class TortureOptions {
       paramLabel = "NAME",
       completionCandidates = WorkloadNames.class,
       description =
-          "Any of ${COMPLETION-CANDIDATES} (default: all that apply; with --sql or --connect, watch and lock run only if named). With --jdbc: list, register, range.")
+          "Any of ${COMPLETION-CANDIDATES} (default: all that apply except large; with --sql or --connect, watch and lock run only if named). With --jdbc: list, register, range.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -331,6 +331,7 @@ final class TortureOptions {
   private boolean runsByDefault(String workload) {
     return switch (workload) {
       case RequestIdClient.NAME -> hasGateways;
+      case LargeTransactionClient.NAME -> false; // It would starve the other workloads.
       // Skip these with `--connect`, because not every existing cluster supports them: a federation
       // does not.
       case WatchClient.NAME, LockClient.NAME ->
