@@ -299,8 +299,8 @@ class DatabaseTest {
     assertThrows(IllegalArgumentException.class, () -> db.scan(KeyRange.ALL).limit(-1));
     assertPermanent("the timeout is -0.25 s", () -> db.begin(Duration.ofMillis(-250)));
     assertPermanent(
-        "the timeout is 3600 s, the limit is 60 s",
-        () -> db.withTimeout(Duration.ofHours(1)).put(A, ONE));
+        "the timeout is 7200 s, the limit is 3600 s",
+        () -> db.withTimeout(Duration.ofHours(2)).put(A, ONE));
   }
 
   @Test
