@@ -56,7 +56,8 @@ class GatewayActivityTest {
   void theRoundTripsOfPreparingCountForTheExecution() {
     var activity = new GatewayActivity(Long.MAX_VALUE);
     var total = new AtomicLong(7);
-    try (var session = activity.open(new SessionActivity.Owner(1, "ada", "shop", ""), new NoControl())) {
+    try (var session =
+        activity.open(new SessionActivity.Owner(1, "ada", "shop", ""), new NoControl())) {
       session.countRoundTrips(total::get);
       for (Phase phase : List.of(Phase.PREPARE, Phase.EXECUTE, Phase.EXECUTE)) {
         session.begin(phase, "table t");

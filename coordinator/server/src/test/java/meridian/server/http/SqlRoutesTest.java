@@ -27,7 +27,21 @@ class SqlRoutesTest {
     assertFalse(answer.isComplete());
     var session =
         new SqlActivity.Session(
-            1, "", "", "", "", "", "", "", "", 0, Optional.empty(), Optional.empty(), 0, 0, Optional.empty());
+            1,
+            "",
+            "",
+            "",
+            "",
+            "",
+            "",
+            "",
+            "",
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            0,
+            0,
+            Optional.empty());
     owner.complete(new SqlActivity(List.of(session), List.of(), List.of()));
     assertEquals(List.of(session), answer.result().sessions());
   }

@@ -8,7 +8,8 @@ import meridian.harness.workload.ClientOutcome;
 /// A workload client for a feature that transaction histories cannot express, such as watches or
 /// locks. It checks its own results.
 interface SelfCheckingClient {
-  List<String> NAMES = List.of(WatchClient.NAME, LockClient.NAME, RequestIdClient.NAME, LargeTransactionClient.NAME);
+  List<String> NAMES =
+      List.of(WatchClient.NAME, LockClient.NAME, RequestIdClient.NAME, LargeTransactionClient.NAME);
 
   /// Runs one iteration of the workload. May throw the client library's retriable and
   /// unknown-outcome exceptions.

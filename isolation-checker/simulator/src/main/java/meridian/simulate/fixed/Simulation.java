@@ -35,7 +35,6 @@ import meridian.simulate.report.HandoverCounter;
 import meridian.simulate.report.LeaderlessCounts;
 import meridian.simulate.report.SimulationFailed;
 import meridian.simulate.report.Summary;
-import meridian.simulate.workload.SimClient;
 import meridian.simulate.workload.BankWorkload;
 import meridian.simulate.workload.BookingWorkload;
 import meridian.simulate.workload.ChurnWorkload;
@@ -47,6 +46,7 @@ import meridian.simulate.workload.MixedLoad;
 import meridian.simulate.workload.QueueWorkload;
 import meridian.simulate.workload.RangeDeletionWorkload;
 import meridian.simulate.workload.RegisterWorkload;
+import meridian.simulate.workload.SimClient;
 import meridian.simulate.workload.SimWatcher;
 import meridian.simulate.workload.SingleKeyWorkload;
 import meridian.simulate.workload.SqlWorkload;
@@ -516,7 +516,8 @@ public final class Simulation {
     // The limit applies to each of its steps, since SQL creates tablespaces before its tables.
     // A staged transaction takes round trips for every few keys.
     awaitInSteps(
-        SimClient.stagesAll(world.seed()) ? 8 * SETUP_AT_MOST : SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
+        SimClient.stagesAll(world.seed()) ? 8 * SETUP_AT_MOST : SETUP_AT_MOST,
+        () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
     phases.workingSince(world.nowMicros());
     mixed.ifPresent(load -> load.checkSweeps(cluster));
     if (options.missesDeletions()) {
