@@ -112,21 +112,22 @@ public final class HorizonTracker {
     return Timestamp.max(oldest, clock.minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX));
   }
 
+  /// A claim also keeps the slots of its time, against which a long transaction is validated. The
+  /// samples' timestamps cannot tell that time while nothing commits.
+  private long keptMillis(Timestamp clock, Now now) {
+    return Math.clamp(
+        clock.millis() - Timestamp.min(clock, claims.oldest(now)).millis(),
+        settings.txnMillisMax(),
+        Math.max(settings.txnMillisMax(), Limits.TXN_LIFETIME_MILLIS_MAX));
+  }
+
   /// Returns a command that advances the horizon to the last sampled slot that is too old for both
   /// open transactions and snapshots (rule G5). Versions overwritten, and deletions made, up to
   /// that slot may be collected.
   Command.Collect collect(
       Timestamp watermark, SortedMap<ShardId, Timestamp> resolved, Timestamp clock, Now now) {
     keepAllIfCutOff(now);
-    // A claim also keeps the slots of its time, against which a long transaction is validated.
-    // The samples' timestamps cannot tell that time while nothing commits.
-    long claimedMillis = clock.millis() - Timestamp.min(clock, claims.oldest(now)).millis();
-    long keptMillis =
-        Math.clamp(
-            claimedMillis,
-            settings.txnMillisMax(),
-            Math.max(settings.txnMillisMax(), Limits.TXN_LIFETIME_MILLIS_MAX));
-    long before = now.monotonicMicros() - 1_000 * keptMillis;
+    long before = now.monotonicMicros() - 1_000 * keptMillis(clock, now);
     Timestamp oldest = Timestamp.min(oldest(clock, now), protectedFrom);
     long slot = shardState.horizonSlot();
     long staged = shardState.stages().slotFirst(); // See rule L50.

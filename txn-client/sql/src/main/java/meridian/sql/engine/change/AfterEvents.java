@@ -140,7 +140,7 @@ final class AfterEvents {
 
   /// Reads what the queued items need, without firing them.
   void readAhead() {
-    readAhead(queue.stream().map(Queued::item).toList());
+    readAhead(queue.peek(Integer.MAX_VALUE).stream().map(Queued::item).toList());
   }
 
   private void readAhead(List<Item> batch) {

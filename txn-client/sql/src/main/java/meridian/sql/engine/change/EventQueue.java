@@ -63,10 +63,16 @@ final class EventQueue {
 
   /// Removes up to `max` items.
   List<Queued> take(int max) {
+    List<Queued> batch = peek(max);
+    taken += batch.size();
+    return batch;
+  }
+
+  List<Queued> peek(int max) {
     var batch = new ArrayList<Queued>();
-    for (; batch.size() < max && taken < rows.size(); taken++) {
-      @Nullable Object[] stored = rows.get(taken);
-      batch.add(new Queued(item(stored), (Long) requireNonNull(stored[1]), taken));
+    for (long place = taken; batch.size() < max && place < rows.size(); place++) {
+      @Nullable Object[] stored = rows.get(place);
+      batch.add(new Queued(item(stored), (Long) requireNonNull(stored[1]), place));
     }
     return batch;
   }

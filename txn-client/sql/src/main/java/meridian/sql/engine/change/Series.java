@@ -73,8 +73,8 @@ public final class Series {
   public void readAhead(Foresight foresight) {
     switch (foresight) {
       case NONE -> {}
-      case REHEARSAL -> change.readAhead(rehearsedRows(), whole);
-      case EARLY_ROWS -> change.readAhead(earlyRows(), whole);
+      case REHEARSAL -> change.readAhead(rehearsedRows(), whole, ofRun);
+      case EARLY_ROWS -> change.readAhead(earlyRows(), whole, ofRun);
     }
   }
 

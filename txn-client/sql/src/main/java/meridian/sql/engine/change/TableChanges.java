@@ -1,5 +1,6 @@
 package meridian.sql.engine.change;
 
+import meridian.sql.engine.eval.Memory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -117,11 +118,11 @@ final class TableChanges implements RowChanges {
   }
 
   /// Reads what the foreign keys of other tables will need after some rows have been deleted.
-  void readChildren(List<StoredRow> deleted) {
+  void readChildren(List<StoredRow> deleted, Memory memory) {
     if (deleted.isEmpty()) {
       return;
     }
-    var events = new AfterEvents(context);
+    var events = new AfterEvents(context, memory);
     for (Reference child : fromChildren()) {
       deleted.stream()
           .flatMap(
