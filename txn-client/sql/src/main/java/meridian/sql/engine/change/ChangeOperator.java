@@ -88,14 +88,16 @@ final class ChangeOperator {
 
   /// Reads what the constraints will need when several runs take some rows of the source.
   void readAhead(List<@Nullable Object[]> rows, StorageContext context, Memory memory) {
-    var changes = new TableChanges(table, context.storage(), context, new AfterEvents(context, memory));
+    var changes =
+        new TableChanges(table, context.storage(), context, new AfterEvents(context, memory));
     List<Step> steps = steps(rows);
     readAhead(steps, changes);
     changes.readChildren(
         steps.stream()
             .filter(step -> step.action().event() == Event.DELETE)
             .flatMap(step -> step.proposal().old().stream())
-            .toList(), memory);
+            .toList(),
+        memory);
   }
 
   private void readAhead(List<Step> steps, RowChanges changes) {

@@ -1,12 +1,12 @@
 package meridian.sql.engine.change;
 
-import meridian.sql.engine.eval.Memory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.ForeignKey;
 import meridian.sql.engine.table.KeyDoubt;
