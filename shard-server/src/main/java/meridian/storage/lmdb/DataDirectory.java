@@ -122,6 +122,12 @@ public final class DataDirectory implements AutoCloseable {
     this.recorded = Set.copyOf(Feature.listedIn(features.keySet()));
   }
 
+  private enum Opening {
+    WITHOUT_CIPHER,
+    WITH_ROLLBACK,
+    WITHOUT_ROLLBACK
+  }
+
   /// Opens and locks a data directory without encryption.
   public static DataDirectory open(Path where, Identity identity) {
     return open(where, identity, Optional.empty());
@@ -133,18 +139,25 @@ public final class DataDirectory implements AutoCloseable {
   /// @throws StoreUnusable if it belongs to another node, is in use, has an unknown format, needs
   ///   other keys or is not writable; the message gives the remedy
   public static DataDirectory open(Path where, Identity identity, Optional<StorageKeys> keys) {
-    return open(where, identity, keys, /* needsCipher= */ true);
+    return open(where, identity, keys, Opening.WITH_ROLLBACK);
+  }
+
+  /// Like [#open], for a federated server or a learner. They have no upgrade to finish, so a
+  /// rotation of the key excludes the previous release by itself (rule M38).
+  public static DataDirectory openWithoutRollback(
+      Path where, Identity identity, Optional<StorageKeys> keys) {
+    return open(where, identity, keys, Opening.WITHOUT_ROLLBACK);
   }
 
   private static DataDirectory open(
-      Path where, Identity identity, Optional<StorageKeys> keys, boolean needsCipher) {
+      Path where, Identity identity, Optional<StorageKeys> keys, Opening how) {
     try {
       Path path = ensureDirectory(where);
       if (!IN_USE.add(path)) {
         throw inUse(path, "this process");
       }
       try {
-        return open(path, identity, keys, needsCipher, lock(path));
+        return open(path, identity, keys, how, lock(path));
       } catch (IOException | RuntimeException refused) {
         IN_USE.remove(path);
         throw refused;
@@ -172,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
       throw new StoreUnusable(where + " is not the data directory of a server.");
     }
     var identity = new Identity(owner.group(1), new NodeId(Long.parseLong(owner.group(2))));
-    return open(where, identity, keys, /* needsCipher= */ keys.isPresent());
+    return open(where, identity, keys, keys.isPresent() ? Opening.WITH_ROLLBACK : Opening.WITHOUT_CIPHER);
   }
 
   /// Deletes a small file next to the stores, durably.
@@ -505,7 +518,7 @@ public final class DataDirectory implements AutoCloseable {
       Path path,
       Identity identity,
       Optional<StorageKeys> keys,
-      boolean needsCipher,
+      Opening how,
       FileChannel lock)
       throws IOException {
     try {
@@ -517,9 +530,15 @@ public final class DataDirectory implements AutoCloseable {
       check(path, identity);
       boolean isEncrypted = features.containsKey(DataKey.LABEL);
       Optional<DataKey> key =
-          needsCipher ? DataKey.read(path, isEncrypted, keys) : Optional.empty();
+          how == Opening.WITHOUT_CIPHER ? Optional.empty() : DataKey.read(path, isEncrypted, keys);
       if (key.isPresent()) {
-        boolean isUpgraded = Feature.listedIn(features.keySet()).contains(Feature.VERSION_6);
+        if (how == Opening.WITHOUT_ROLLBACK && key.get().isRotationDue()) {
+          features.putIfAbsent(DataKey.RING_LABEL, Version.CURRENT);
+          TextFiles.write(path, FORMAT_FILE, formatText(features));
+        }
+        boolean isUpgraded =
+            features.containsKey(DataKey.RING_LABEL)
+                || Feature.listedIn(features.keySet()).contains(Feature.VERSION_6);
         key = Optional.of(key.get().rotateIfDue(isUpgraded));
       }
       TextFiles.addChecksums(path);
@@ -665,7 +684,7 @@ public final class DataDirectory implements AutoCloseable {
       String[] words = line.strip().split(" ", 2);
       String release = words.length > 1 ? words[1] : "that wrote it";
       if (!Feature.isKnown(words[0])
-          && !List.of(StateFolder.LABEL, DataKey.LABEL).contains(words[0])) {
+          && !List.of(StateFolder.LABEL, DataKey.LABEL, DataKey.RING_LABEL).contains(words[0])) {
         throw new StoreUnusable(
             path
                 + " uses '"

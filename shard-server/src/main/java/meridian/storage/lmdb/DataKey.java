@@ -17,6 +17,9 @@ final class DataKey {
   /// The label in `FORMAT` of an encrypted directory.
   static final String LABEL = "encryption";
 
+  /// The label that permits several keys in a directory without a cluster version.
+  static final String RING_LABEL = "data-keys";
+
   private static final System.Logger LOG = System.getLogger("meridian.storage");
 
   private final Path directory;
@@ -81,6 +84,10 @@ final class DataKey {
         "%s was not encrypted with the %s of its data directory, which mixes the files of different servers. Restore a complete copy, or replace the server."
             .formatted(store, FILE),
         failure);
+  }
+
+  boolean isRotationDue() {
+    return !isUnderFirstKey;
   }
 
   /// Completes a rotation, after which only the first key opens the directory, and logs the result.

@@ -218,6 +218,25 @@ class StorageEncryptionTest {
     assertArrayEquals(before, storedSecret(SECOND));
   }
 
+  @Test
+  void aDirectoryWithoutAnUpgradeToFinishGetsANewDataKey() throws IOException {
+    fill(keys(FIRST));
+    StorageCipher leaked;
+    try (var directory = DataDirectory.openWithoutRollback(data(), LmdbStoresTest.NODE, keys(FIRST))) {
+      leaked = directory.cipher();
+    }
+    assertFalse(Files.readString(data().resolve("FORMAT")).contains(DataKey.RING_LABEL));
+
+    try (var directory =
+        DataDirectory.openWithoutRollback(data(), LmdbStoresTest.NODE, keys(SECOND + "\n" + FIRST))) {
+      byte[] stored = directory.cipher().encrypt(KEY.unsafeBytes());
+      assertThrows(StorageCipher.Undecryptable.class, () -> leaked.decrypt(stored));
+    }
+    // Release 0.5.0 refuses a directory with a label that it does not know.
+    assertTrue(Files.readString(data().resolve("FORMAT")).contains(DataKey.RING_LABEL));
+    assertReadable(keys(SECOND));
+  }
+
   private byte[] storedSecret(String key) throws IOException {
     byte[] stored = HexFormat.of().parseHex(TextFiles.read(data(), DataKey.FILE).strip());
     return keys(key).orElseThrow().ciphers().getFirst().decrypt(stored);

@@ -67,7 +67,7 @@ final class LearnerProcess {
       requireHead();
     }
     try (DataDirectory directory =
-            DataDirectory.open(config.data(), IDENTITY, config.storageKeys());
+            DataDirectory.openWithoutRollback(config.data(), IDENTITY, config.storageKeys());
         StateStore disk = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
       var state = new LearnerState(disk, RETENTION.toMillis(), this::admitReads);
       if (!state.isInitialized()) {
@@ -98,7 +98,7 @@ final class LearnerProcess {
     var identity =
         new DataDirectory.Identity("learner-" + first.domain().federation(), NodeId.NONE);
     try (DataDirectory directory =
-            DataDirectory.open(config.data(), identity, config.storageKeys());
+            DataDirectory.openWithoutRollback(config.data(), identity, config.storageKeys());
         StateStore disk = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
       var copy = new LearnerCopy(disk, RETENTION.toMillis(), this::admitReads);
       var chains = new LearnedChains(copy, first, heads);

@@ -142,7 +142,7 @@ public record FederatedDataDirectory(
     String name = HexFormat.of().formatHex(federation.bytes(), 0, NAME_BYTES);
     checkFederations(data, name);
     DataDirectory directory =
-        DataDirectory.open(
+        DataDirectory.openWithoutRollback(
             data.resolve(name, STORES), new DataDirectory.Identity(name, self), keys);
     Optional<RecordStore> records = Optional.empty();
     try {
