@@ -111,10 +111,11 @@ final class MigrationCodec {
   static void parcelStored(WireWriter out, ParcelStored stored) {
     shard(out, 1, stored.shard());
     out.number(2, stored.id());
+    out.flag(3, stored.isDeclined());
   }
 
   static ParcelStored parcelStored(WireReader in) throws BadMessage {
-    return new ParcelStored(shard(in, 1), in.number(2));
+    return new ParcelStored(shard(in, 1), in.number(2), in.flag(3));
   }
 
   static void keysMigrated(WireWriter out, KeysMigrated ceded) {

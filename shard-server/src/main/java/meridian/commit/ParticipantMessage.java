@@ -331,7 +331,9 @@ public sealed interface ParticipantMessage extends Message {
   }
 
   /// Tells the source's leader that the sender's node has durably stored a parcel.
-  record ParcelStored(ShardId shard, long id) implements ParticipantMessage {}
+  ///
+  /// @param isDeclined whether the sender instead will not store it (rule H19)
+  record ParcelStored(ShardId shard, long id, boolean isDeclined) implements ParticipantMessage {}
 
   /// Asks the target to take the migrating keys from a parcel (rule H16).
   ///

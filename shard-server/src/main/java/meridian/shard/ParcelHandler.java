@@ -14,6 +14,7 @@ import meridian.node.Now;
 import meridian.shard.StateFlusher.FlushKind;
 import meridian.shard.transfer.SnapshotReceiver;
 import meridian.shard.transfer.StateRepairer;
+import meridian.storage.Feature;
 import meridian.storage.StateFlush;
 import meridian.storage.StateReader;
 
@@ -24,6 +25,9 @@ final class ParcelHandler {
   /// How long a target's replica waits for its node's source replica before it asks its peers.
   /// Until it has the keys, it could not be the survivor of a rebuild.
   private static final long WAIT_MICROS = 500_000;
+
+  /// The source reopens its keys after this time, so a slower replica declines a seal (rule H19).
+  private static final long FLUSH_MICROS_MAX = 3_000_000;
 
   private final ShardReplica owner;
   private final StateReader state;
@@ -95,13 +99,20 @@ final class ParcelHandler {
     isInstalled = false;
   }
 
-  void applied(LogEntry entry, Effects out) {
+  void applied(LogEntry entry, Now now, Effects out) {
+    if (!(entry.command() instanceof Command.Seal seal)) {
+      return;
+    }
     // A partial state may have versions of later slots, or lack earlier ones (rule M5). Purged
     // versions that are still stored would lack their tombstone (rule M39).
-    if (entry.command() instanceof Command.Seal seal
-        && owner.shardState().isComplete()
-        && owner.shardState().versions().tombstones().purged().isEmpty()
-        && !receiver.isReceiving()) {
+    boolean isPossible =
+        owner.shardState().isComplete()
+            && owner.shardState().versions().tombstones().purged().isEmpty()
+            && !receiver.isReceiving();
+    boolean isTooSlow = flusher.latestFlushMicros(now) > FLUSH_MICROS_MAX;
+    if ((!isPossible || isTooSlow) && owner.group().isInUse(Feature.VERSION_6)) {
+      report(seal.id(), /* isDeclined= */ true, out);
+    } else if (isPossible) {
       unstored.add(owner.shardState().seal(seal));
       storeNext(out);
     }
@@ -117,9 +128,13 @@ final class ParcelHandler {
 
   /// Reports a durable parcel to the source's leader.
   void sealed(Effects out) {
-    long id = unstored.removeFirst().parcel().id();
+    report(unstored.removeFirst().parcel().id(), /* isDeclined= */ false, out);
+  }
+
+  private void report(long id, boolean isDeclined, Effects out) {
     out.send(
-        owner.replica().ballot().leader(), new ParticipantMessage.ParcelStored(owner.id(), id));
+        owner.replica().ballot().leader(),
+        new ParticipantMessage.ParcelStored(owner.id(), id, isDeclined));
   }
 
   private StateFlush flushOf(StateFlush.Effect effect) {

@@ -533,7 +533,7 @@ public final class ShardReplica implements StateMachine {
       }
       repairer.blockedBy(Optional.empty());
       flusher.applied(entry);
-      parcels.applied(entry, out);
+      parcels.applied(entry, now, out);
       if (entry.command() instanceof Command.Remap) {
         shareMap();
       }

@@ -84,6 +84,7 @@ final class StateFlusher {
   private ShardMetadata flushedMetadata;
 
   private long flushBegunMicros;
+  private long lastFlushMicros;
 
   /// The keys that the next flush of the state discards.
   private final List<KeyRange> trimmed = new ArrayList<>(0);
@@ -133,6 +134,12 @@ final class StateFlusher {
 
   boolean isFlushing(FlushKind kind) {
     return flushing.filter(flush -> flush.kind() == kind).isPresent();
+  }
+
+  /// Returns how long the last flush of the state took, or the one in progress if that is longer.
+  long latestFlushMicros(Now now) {
+    long running = isFlushing(FlushKind.STATE) ? now.monotonicMicros() - flushBegunMicros : 0;
+    return Math.max(lastFlushMicros, running);
   }
 
   void applied(LogEntry entry) {
@@ -288,6 +295,7 @@ final class StateFlusher {
 
   /// Frees the memory and the log entries that a completed flush of the state covers.
   void stateStored(Now now, Effects out) {
+    lastFlushMicros = now.monotonicMicros() - flushBegunMicros;
     versions().flushed();
     versions().tombstones().removeIf(purged::contains);
     flushingEntryBytes = 0;

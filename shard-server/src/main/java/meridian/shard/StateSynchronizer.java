@@ -16,6 +16,7 @@ import meridian.shard.transfer.StateRepairer;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
@@ -129,7 +130,7 @@ final class StateSynchronizer {
     boolean isCurrent = shardState().slot() >= m.slot() && shardState().isComplete();
     Optional<StateExtent> lost =
         isTooOld && m.isRepair() && (!isCurrent || flusher.mayBeStalledBeforeBarrier())
-            ? repairer.damageAt(m.after())
+            ? lostAt(m.after(), now)
             : Optional.empty();
     if (lost.isPresent()) {
       // Replicas that wait at an addition would otherwise wait for each other (rule M40).
@@ -147,6 +148,14 @@ final class StateSynchronizer {
         onDamagedChunk(m, damaged.extent(), from, now, out);
       }
     }
+  }
+
+  /// Returns the extent at a position that this replica could not supply even if it were current.
+  /// It can supply no version while its transfer is stalled.
+  private Optional<StateExtent> lostAt(StateMessage.Cursor position, Now now) {
+    return receiver.isStalled(now) && position instanceof StateMessage.Cursor.Keys
+        ? Optional.of(new StateExtent.Versions(RowSpan.ALL))
+        : repairer.damageAt(position);
   }
 
   /// Returns the first slot that a receiver can get. One that follows the log, and only cannot

@@ -100,6 +100,7 @@ class LostRangeTest {
     fixture.write(A, new Write.DeleteRange(DELETED), A, B, C);
     for (int step = 0; step < 400 && !before.isBefore(state(A).horizon()); step++) {
       assertTrue(state(A).versions().asOf(Key.utf8("d"), before).isPresent());
+      assertEquals(List.of(), purges());
       fixture.run(50_000, A, B, C);
     }
     assertTrue(before.isBefore(state(A).horizon()));

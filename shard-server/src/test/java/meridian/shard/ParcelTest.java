@@ -21,6 +21,7 @@ import meridian.commit.ParticipantMessage;
 import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
+import meridian.entry.Decision;
 import meridian.entry.LogEntry;
 import meridian.entry.Parcel;
 import meridian.model.Key;
@@ -31,6 +32,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Effects;
@@ -39,6 +41,7 @@ import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture.Letter;
 import meridian.simulate.kernel.Machine;
 import meridian.state.StateMessage;
+import meridian.storage.Feature;
 import meridian.storage.StateStore;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
@@ -52,6 +55,9 @@ class ParcelTest {
       TransferFixture.LAYOUT.map().planning(new Migrations.Plan(SHARD, TARGET, MOVED, ALL));
 
   private TransferFixture fixture = new TransferFixture(Tuning.DEFAULT);
+
+  /// The longest series of refused writes.
+  private int refusedWritesMax;
 
   private void start() {
     fixture.run(1_000_000, A, B, C);
@@ -283,6 +289,59 @@ class ParcelTest {
     assertTrue(copiedRows() > 0);
     assertEquals(List.of(), delivered(ParticipantMessage.ParcelStored.class));
     assertValue("x", 1, A, B);
+  }
+
+  /// Rule H19.
+  @Test
+  void aSlowFollowerDoesNotKeepTheKeysClosed() {
+    splitWithSlowFollower();
+
+    assertTrue(
+        delivered(ParticipantMessage.ParcelStored.class).stream().anyMatch(m -> m.isDeclined()));
+    assertTrue(copiedRows() > 0);
+    assertTrue(refusedWritesMax <= 6, () -> refusedWritesMax + " writes in a row were refused");
+  }
+
+  /// Release 0.5.0 would take a refusal for a stored parcel.
+  @Test
+  void noSealIsDeclinedBeforeTheUpgradeIsFinished() {
+    ALL.forEach(node -> fixture.machines.get(node).host.features = Feature.VERSION_5::equals);
+    splitWithSlowFollower();
+
+    assertFalse(delivered(ParticipantMessage.ParcelStored.class).isEmpty());
+    assertTrue(
+        delivered(ParticipantMessage.ParcelStored.class).stream().noneMatch(m -> m.isDeclined()));
+  }
+
+  /// Writes a moving key every 50 ms, while C takes four seconds for each flush.
+  private void splitWithSlowFollower() {
+    start();
+    fixture.machines.get(C).isStuck = true;
+    runUntil(() -> fixture.machines.get(C).replica().flusher().isFlushing(), A, B, C);
+    fixture.run(4_000_000, A, B, C);
+    fixture.endFlush(C);
+    announce(SPLIT);
+    int refused = 0;
+    for (int step = 1; step < 600 && !owns(A); step++) {
+      TxnId txn = fixture.write(A, new Write.Put(Key.utf8("x"), Value.number(step)), A, B, C);
+      boolean isCommitted =
+          fixture
+              .machines
+              .get(A)
+              .replica()
+              .shardState()
+              .versions()
+              .outcome(txn)
+              .filter(outcome -> outcome.decision() instanceof Decision.Commit)
+              .isPresent();
+      refused = isCommitted ? 0 : refused + 1;
+      refusedWritesMax = Math.max(refusedWritesMax, refused);
+      fixture.run(50_000, A, B, C);
+      if (step % 80 == 0) {
+        fixture.endFlush(C);
+      }
+    }
+    assertTrue(owns(A));
   }
 
   @Test

@@ -267,7 +267,8 @@ final class MigrationSource {
       if (awaitMembers(plan, now)) {
         closeIfTargetAnswers(map, plan, clock, now, out);
       }
-    } else if (now.monotonicMicros() >= turnMicros) {
+    } else if (now.monotonicMicros() >= turnMicros
+        || offer.filter(pending -> pending.isDeclined(group)).isPresent()) {
       offer = Optional.empty();
       offersLeft--;
       targetClient.cancel();

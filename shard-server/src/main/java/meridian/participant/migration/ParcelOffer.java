@@ -18,6 +18,9 @@ final class ParcelOffer {
   /// The nodes that have stored the parcel.
   private final SortedSet<NodeId> holders = new TreeSet<>();
 
+  /// The nodes that will not.
+  private final SortedSet<NodeId> decliners = new TreeSet<>();
+
   private OptionalLong request = OptionalLong.empty();
   private boolean isAttached;
 
@@ -27,8 +30,14 @@ final class ParcelOffer {
 
   void on(ParticipantMessage.ParcelStored m, NodeId from) {
     if (m.id() == seal.id()) {
-      holders.add(from);
+      (m.isDeclined() ? decliners : holders).add(from);
     }
+  }
+
+  /// Whether one of the target's members will not store the parcel (rule H19).
+  boolean isDeclined(Group source) {
+    return source.replicas(seal.target()).stream()
+        .anyMatch(member -> decliners.contains(member) && !holders.contains(member));
   }
 
   /// Notes a request that the target has applied.

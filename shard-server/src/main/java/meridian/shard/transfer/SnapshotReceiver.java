@@ -39,6 +39,9 @@ public final class SnapshotReceiver {
   /// by then.
   private static final long NEAR_MICROS = 5_000_000;
 
+  /// A sender repairs its damage, or declares a gap, in less time than this.
+  private static final long STALLED_MICROS = 60_000_000;
+
   /// A transfer that this replica is receiving.
   private static final class Incoming {
     final ShardMetadata tables;
@@ -84,10 +87,15 @@ public final class SnapshotReceiver {
     }
   }
 
+  /// The furthest position of all transfers that began at one applied slot, and when it was
+  /// reached.
+  private record Reach(long applied, StateMessage.Cursor cursor, long micros) {}
+
   private final ShardId shard;
   private final Supplier<Optional<NodeId>> nearest;
 
   private Optional<Incoming> incoming = Optional.empty();
+  private Optional<Reach> reach = Optional.empty();
 
   /// Creates the snapshot receiver of one replica.
   ///
@@ -132,8 +140,19 @@ public final class SnapshotReceiver {
     }
     if (incoming.isEmpty() && m.tables().slot() > applied) {
       incoming = Optional.of(new Incoming(m.tables(), applied, from, m.ballot()));
+      if (reach.filter(known -> known.applied == applied).isEmpty()) {
+        reach = Optional.of(new Reach(applied, incoming.get().cursor, now.monotonicMicros()));
+      }
       ask(incoming.get(), incoming.get().cursor, now, out);
     }
+  }
+
+  /// Whether transfers have stopped at one position for so long that no sender seems able to pass
+  /// it.
+  public boolean isStalled(Now now) {
+    return incoming.filter(running -> !running.storing).isPresent()
+        && !incoming.get().cursor.isBefore(reach.orElseThrow().cursor)
+        && now.monotonicMicros() - reach.orElseThrow().micros > STALLED_MICROS;
   }
 
   /// Turns to a later leader, as if it had repeated the offer.
@@ -215,6 +234,10 @@ public final class SnapshotReceiver {
       return Optional.empty();
     }
     running.storing = true;
+    m.next()
+        .filter(next -> reach.orElseThrow().cursor.isBefore(next))
+        .ifPresent(
+            next -> reach = Optional.of(new Reach(running.applied, next, now.monotonicMicros())));
     running.next = m.next();
     running.isRewinding = m.sentAtSlot() < shardState.wholeFromSlot();
     // The shard state keeps the highest slot and horizon over all chunks, earlier transfers and

@@ -185,7 +185,8 @@ public final class DataDirectory implements AutoCloseable {
       throw new StoreUnusable(where + " is not the data directory of a server.");
     }
     var identity = new Identity(owner.group(1), new NodeId(Long.parseLong(owner.group(2))));
-    return open(where, identity, keys, keys.isPresent() ? Opening.WITH_ROLLBACK : Opening.WITHOUT_CIPHER);
+    return open(
+        where, identity, keys, keys.isPresent() ? Opening.WITH_ROLLBACK : Opening.WITHOUT_CIPHER);
   }
 
   /// Deletes a small file next to the stores, durably.
@@ -515,11 +516,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static DataDirectory open(
-      Path path,
-      Identity identity,
-      Optional<StorageKeys> keys,
-      Opening how,
-      FileChannel lock)
+      Path path, Identity identity, Optional<StorageKeys> keys, Opening how, FileChannel lock)
       throws IOException {
     try {
       if (!Files.exists(path.resolve(FORMAT_FILE))) {

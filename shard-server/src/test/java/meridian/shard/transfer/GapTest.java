@@ -175,6 +175,26 @@ class GapTest {
     assertEquals(List.of(Optional.of(2), Optional.of(5)), List.of(size(A, 4), size(A, 5)));
   }
 
+  /// Rule M40. B may fill the first gap, so no second one lets it catch up and answer for the key.
+  @Test
+  void aTransferThatCannotEndDoesNotKeepTheShardAtAnAddition() {
+    loseAllFiles();
+    continueWithoutB();
+    fixture.write(A, new Write.Put(key(5), Value.number(5)), A, C);
+    fixture.run(3_000_000, A, C);
+    fixture.write(A, new Write.Add(key(5), 1), A);
+    for (NodeId node : List.of(A, C)) {
+      loseAllFiles(node);
+    }
+    fixture.run(150_000_000, A, B, C);
+
+    NodeId leader = fixture.leads(A) ? A : C;
+    fixture.write(leader, name(6), 6, A, B, C);
+    assertEquals(Optional.of(6), size(leader, 6));
+    assertThrows(CorruptRecord.class, () -> size(leader, 5));
+    assertTrue(fixture.slot(B) < fixture.slot(leader) - 100);
+  }
+
   /// A has been repaired and is damaged again, while C still has the gap that B can fill.
   @Test
   void aFollowerServesATransferBeforeItsLeaderDeclaresAGap() {
@@ -620,8 +640,12 @@ class GapTest {
   }
 
   private void loseAllFiles() {
+    loseAllFiles(A);
+  }
+
+  private void loseAllFiles(NodeId node) {
     var random = new SplittableRandom(1);
-    while (fixture.machines.get(A).disk.damage(MemoryDisk.Fault.MISSING_FILE, random)) {
+    while (fixture.machines.get(node).disk.damage(MemoryDisk.Fault.MISSING_FILE, random)) {
       // Each call empties another file.
     }
   }

@@ -222,13 +222,15 @@ class StorageEncryptionTest {
   void aDirectoryWithoutAnUpgradeToFinishGetsANewDataKey() throws IOException {
     fill(keys(FIRST));
     StorageCipher leaked;
-    try (var directory = DataDirectory.openWithoutRollback(data(), LmdbStoresTest.NODE, keys(FIRST))) {
+    try (var directory =
+        DataDirectory.openWithoutRollback(data(), LmdbStoresTest.NODE, keys(FIRST))) {
       leaked = directory.cipher();
     }
     assertFalse(Files.readString(data().resolve("FORMAT")).contains(DataKey.RING_LABEL));
 
     try (var directory =
-        DataDirectory.openWithoutRollback(data(), LmdbStoresTest.NODE, keys(SECOND + "\n" + FIRST))) {
+        DataDirectory.openWithoutRollback(
+            data(), LmdbStoresTest.NODE, keys(SECOND + "\n" + FIRST))) {
       byte[] stored = directory.cipher().encrypt(KEY.unsafeBytes());
       assertThrows(StorageCipher.Undecryptable.class, () -> leaked.decrypt(stored));
     }
