@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +18,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.codec.MessageCodec;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.model.ChangeCursor;
 import meridian.model.HiddenKeys;
 import meridian.model.Isolation;
 import meridian.model.Key;
@@ -35,8 +38,10 @@ import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.model.WatchSpec;
 import meridian.model.Write;
 import meridian.node.Input;
+import meridian.participant.group.Settings;
 import meridian.participant.leaderless.LeaderlessFixture;
 import meridian.shard.TransferFixture;
 import meridian.shard.TransferFixture.Letter;
@@ -44,6 +49,7 @@ import meridian.shard.Tuning;
 import meridian.state.ShardState;
 import meridian.state.SortedWrites;
 import meridian.state.StateMessage;
+import meridian.validation.WorkLimits;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -235,6 +241,39 @@ class StageReplicasTest {
                             instanceof CoordinatorMessage.FromStage(_, _, StageAnswer.Refused no)
                         && no.reason().detail().contains("damaged")));
     assertTrue(state(leader()).stages().isEmpty());
+  }
+
+  /// The index holds eight changes, and the log installs twenty rows at a time.
+  @Test
+  void aFollowerDeliversARevisionThatOverflowsItsChangeIndex() {
+    var settings = Settings.builder().budgets(new WorkLimits(20, 600)).build();
+    net = new TransferFixture(Tuning.builder().settings(settings).flushBytes(64).build());
+    net.run(1_000_000, ALL);
+    List<Write> writes =
+        IntStream.range(0, 200).mapToObj(i -> put("k%03d".formatted(i), i)).toList();
+    ChangeCursor cursor = ChangeCursor.after(Timestamp.ZERO);
+    var spec = new WatchSpec(KeyRange.ALL, false, true);
+    net.write(leader(), store(newId(), 1, writes), ALL);
+    net.write(leader(), put("k150", -1), ALL);
+    List<Key> seen = new ArrayList<>();
+
+    for (int i = 0; i < 200; i++) {
+      net.delivered.clear();
+      var request =
+          new ParticipantMessage.ChangesRequest(SHARD, 1, spec, cursor, Timestamp.MAX, 0, 10_000);
+      net.step(C, new Input.Deliver(CLIENT, Timestamp.ZERO, request));
+      net.run(50_000, ALL);
+      for (Letter letter : net.delivered) {
+        if (letter.message() instanceof CoordinatorMessage.ChangesReply reply) {
+          assertTrue(reply.page().changes().size() <= 20);
+          reply.page().changes().forEach(change -> seen.add(change.key()));
+          cursor = reply.page().through();
+        }
+      }
+    }
+
+    assertEquals(
+        Stream.concat(writes.stream().map(Write::key), Stream.of(Key.utf8("k150"))).toList(), seen);
   }
 
   @Test
