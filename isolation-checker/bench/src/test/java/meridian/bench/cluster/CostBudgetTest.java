@@ -51,7 +51,7 @@ final class CostBudgetTest {
       List.of(
           new Budget(Cost.FRAMES, 0.3, 0.6, 0.4, 200),
           new Budget(Cost.MESSAGES, 2, 4, 1.8, 400),
-          new Budget(Cost.LOG_RECORDS, 3.1, 7, 0, 300),
+          new Budget(Cost.LOG_RECORDS, 1, 2.5, 0, 300),
           new Budget(Cost.SYNCS_PER_NODE, 0.03, 0.06, 0, 30),
           new Budget(Cost.WAITS, 0.7, 1.5, 0.5, 1_500),
           new Budget(Cost.WRITTEN_BYTES, 3_000, 12_000, 0, 2_000_000),
