@@ -9,18 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.directory.ClusterMeasurements;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.ShardId;
+import meridian.model.TxnPart;
 import meridian.storage.tables.SplitKeyFinder;
-import meridian.txn.Reading;
 
 /// Counts the vote and read requests to a node's replicas, and samples their keys. One thread
 /// counts, and any thread may collect the counts.
@@ -40,28 +38,35 @@ public final class ShardLoadSampler {
 
   public void count(Message message) {
     if (message instanceof ParticipantMessage.PrepareTxn m) {
-      count(m.shard(), m.part()::keys);
+      count(m.part());
     } else if (message instanceof ParticipantMessage.ReadRequest m && m.isGroup()) {
-      m.ranges().forEach(key -> count(m.shard(), () -> Stream.of(key.keys())));
+      m.ranges().forEach(key -> count(m.shard(), 1, _ -> key.keys().start()));
     } else if (message instanceof ParticipantMessage.ReadRequest m) {
-      count(m.shard(), () -> m.ranges().stream().map(Reading.Range::keys));
+      count(m.shard(), m.ranges().size(), i -> m.ranges().get(i).keys().start());
     } else if (message instanceof LeaderlessMessage.Propose m) {
-      count(m.shard(), m.part()::keys);
+      count(m.part());
     } else if (message instanceof LeaderlessMessage.PreAccept m) {
-      count(m.shard(), m.part()::keys);
+      count(m.part());
     } else if (message instanceof LeaderlessMessage.QuorumRead m) {
-      count(m.shard(), () -> Stream.of(KeyRange.point(m.key())));
+      count(m.shard(), 1, _ -> m.key());
     }
+  }
+
+  private void count(TxnPart part) {
+    int reads = part.reads().size();
+    count(
+        part.shard(),
+        reads + part.writes().size(),
+        i -> i < reads ? part.reads().get(i).range().start() : part.writes().get(i - reads).key());
   }
 
   /// Counts a request and samples its keys. Reservoir sampling gives every request the same
   /// probability.
-  private synchronized void count(ShardId shard, Supplier<Stream<KeyRange>> keys) {
+  private synchronized void count(ShardId shard, int keyCount, IntFunction<Key> keys) {
     Count count = counts.computeIfAbsent(shard, any -> new Count());
     long place = random.nextLong(++count.requests);
-    List<KeyRange> all = place < SAMPLES ? keys.get().limit(SAMPLES).toList() : List.of();
-    if (!all.isEmpty()) {
-      Key key = all.get(random.nextInt(all.size())).start();
+    if (place < SAMPLES && keyCount > 0) {
+      Key key = keys.apply(random.nextInt(Math.min(keyCount, SAMPLES)));
       if (count.keys.size() < SAMPLES) {
         count.keys.add(key);
       } else {

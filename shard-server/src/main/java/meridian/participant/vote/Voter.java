@@ -583,6 +583,9 @@ public final class Voter {
   /// Marks for a retry the waiting transactions that conflict with a part, which no longer blocks
   /// them.
   void wakeBehind(TxnPart part) {
+    if (waiting.isEmpty()) {
+      return;
+    }
     for (TxnId txn : waiting.conflicts(part).keySet()) {
       if (!validations.isUnfinished(txn)) {
         toWake.add(txn);

@@ -9,7 +9,16 @@ import java.util.PriorityQueue;
 /// Merges the rows of several cursors, and omits duplicates. It advances a cursor only when the
 /// next row is requested.
 final class MergedCursor implements RowCursor {
-  private record Head(Row row, RowCursor rest) {}
+  /// A cursor and its latest row, which changes only outside the queue.
+  private static final class Head {
+    final RowCursor rest;
+    Row row;
+
+    Head(Row row, RowCursor rest) {
+      this.row = row;
+      this.rest = rest;
+    }
+  }
 
   private final Comparator<Row> order;
   private final PriorityQueue<Head> heads;
@@ -18,7 +27,7 @@ final class MergedCursor implements RowCursor {
 
   MergedCursor(List<RowCursor> cursors, boolean reverse) {
     this.order = reverse ? Row.ORDER.reversed() : Row.ORDER;
-    this.heads = new PriorityQueue<>(Comparator.comparing(Head::row, order));
+    this.heads = new PriorityQueue<>((a, b) -> order.compare(a.row, b.row));
     this.unstarted = new ArrayList<>(cursors);
   }
 
@@ -33,16 +42,17 @@ final class MergedCursor implements RowCursor {
         enqueue(heads.remove().rest);
       }
       Optional<Row> row = last.rest.next();
-      // Consecutive rows often come from one cursor, which then bypasses the queue.
-      if (row.isPresent()
-          && (heads.isEmpty() || order.compare(row.get(), heads.element().row) < 0)) {
-        current = Optional.of(new Head(row.get(), last.rest));
-        return row;
+      if (row.isPresent()) {
+        last.row = row.get();
+        // Consecutive rows often come from one cursor, which then bypasses the queue.
+        if (heads.isEmpty() || order.compare(last.row, heads.element().row) < 0) {
+          return row;
+        }
+        heads.add(last);
       }
-      row.ifPresent(found -> heads.add(new Head(found, last.rest)));
     }
     current = Optional.ofNullable(heads.poll());
-    return current.map(Head::row);
+    return current.map(head -> head.row);
   }
 
   private void enqueue(RowCursor cursor) {

@@ -87,13 +87,18 @@ public final class Scrub {
   private long read(List<Run> runs, long bytesMax) {
     RowCursor cursor = reader.allRows(runs, new RowSpan(position, RowPosition.END));
     long bytes = 0;
-    while (bytes < bytesMax) {
-      Optional<Row> row = cursor.next();
-      position = row.map(last -> last.position().next()).orElse(RowPosition.END);
-      if (row.isEmpty()) {
-        break;
+    Optional<Row> last = Optional.empty();
+    try {
+      while (bytes < bytesMax) {
+        last = cursor.next();
+        if (last.isEmpty()) {
+          position = RowPosition.END;
+          break;
+        }
+        bytes += last.get().sizeBytes();
       }
-      bytes += row.get().sizeBytes();
+    } finally { // After damage, too, the next step continues behind the last intact row.
+      last.ifPresent(row -> position = row.position().next());
     }
     return bytes;
   }

@@ -82,7 +82,7 @@ public final class ModelCodec {
 
   public static List<ShardId> shards(WireReader in, int field) throws BadMessage {
     int end = in.openPacked(field);
-    List<ShardId> shards = new ArrayList<>();
+    List<ShardId> shards = new ArrayList<>(2);
     while (in.morePacked()) {
       long number = in.packed(field);
       if (number < 0 || number > Integer.MAX_VALUE) {
@@ -91,7 +91,11 @@ public final class ModelCodec {
       shards.add(new ShardId((int) number));
     }
     in.closePacked(end);
-    return shards;
+    return switch (shards.size()) { // Records keep these lists without copying them.
+      case 1 -> List.of(shards.getFirst());
+      case 2 -> List.of(shards.getFirst(), shards.getLast());
+      default -> shards;
+    };
   }
 
   public static void nodes(WireWriter out, int field, List<NodeId> nodes) {

@@ -330,6 +330,9 @@ public final class ProgramCodec {
   }
 
   public static Inputs inputs(WireReader in, int field) throws BadMessage {
+    if (!in.has(field)) {
+      return Inputs.NONE;
+    }
     SortedMap<Key, Optional<Value>> values = new TreeMap<>();
     SortedMap<Key, Lifetime> lifetimes = new TreeMap<>();
     for (Input input : in.list(field, ProgramCodec::input)) {
@@ -338,7 +341,7 @@ public final class ProgramCodec {
         lifetimes.put(input.key(), input.lifetime());
       }
     }
-    return values.isEmpty() ? Inputs.NONE : new Inputs(values, lifetimes);
+    return new Inputs(values, lifetimes);
   }
 
   private static void input(
