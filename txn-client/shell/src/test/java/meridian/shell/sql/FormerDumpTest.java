@@ -117,6 +117,28 @@ class FormerDumpTest {
   }
 
   @Test
+  void nanosecondsAndTheTextOfJsonSurviveBothKindsOfDump() throws IOException {
+    sql.run(
+        """
+        CREATE TABLE t(
+          at TIMESTAMP(9),
+          j JSON,
+          g CHARACTER VARYING GENERATED ALWAYS AS (CAST("j" AS CHARACTER VARYING))
+        );
+        INSERT INTO t(at, j) VALUES
+        (TIMESTAMP '2027-01-01 00:00:01.123456789', JSON '{"b":1,"a":1E2}');
+        """);
+    try (var other = new TestShell(false)) {
+      other.run(sql.run(".dump"));
+      for (TestShell shell : List.of(sql, other)) {
+        assertEquals(
+            "at,g\n2027-01-01 00:00:01.123456789,{b:1 a:1E2}\n",
+            shell.run("select at, translate(g, ',\"', ' ') g from t"));
+      }
+    }
+  }
+
+  @Test
   void aScriptForPostgresIsNotTakenForADump() throws IOException {
     sql.run(
         """

@@ -153,7 +153,12 @@ record Calls(ScalarBinder scalars) {
             type ->
                 type instanceof MissingType missing
                     ? refuse(missing)
-                    : scalars.coercions().cast(value, type, NO_MODIFIER));
+                    : scalars
+                        .coercions()
+                        .cast(
+                            value,
+                            type,
+                            type.equals(value.type()) ? value.modifier() : NO_MODIFIER));
   }
 
   private static Scalar refuse(MissingType type) {

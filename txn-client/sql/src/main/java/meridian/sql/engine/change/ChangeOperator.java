@@ -12,6 +12,7 @@ import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.exec.Compiler;
+import meridian.sql.engine.exec.DeferredError;
 import meridian.sql.engine.exec.Operator;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.RowWriter;
@@ -120,6 +121,7 @@ final class ChangeOperator {
     private final Consumer<@Nullable Object[]> returned;
     private final RowChanges changes;
     private final Batches rows;
+    private final DeferredError error = new DeferredError(true);
     private long count;
     private long number;
     private boolean hasEnded;
@@ -164,7 +166,7 @@ final class ChangeOperator {
     }
 
     void advance() {
-      List<@Nullable Object[]> lot = nextLot(rows);
+      List<@Nullable Object[]> lot = nextLot(rows, error);
       hasEnded = lot.isEmpty();
       if (hasEnded) {
         List.copyOf(events.keySet())
@@ -191,14 +193,20 @@ final class ChangeOperator {
     }
   }
 
-  private List<@Nullable Object[]> nextLot(Batches rows) {
+  private List<@Nullable Object[]> nextLot(Batches rows, DeferredError error) {
+    error.check();
     if (isPaced) {
       // A function in the source must see the changes of all earlier rows, and their triggers'.
       return rows.next(1);
     }
     var lot = new ArrayList<@Nullable Object[]>();
     for (long bytes = 0; lot.size() < LOT_ROWS && bytes < LOT_BYTES; ) {
-      List<@Nullable Object[]> batch = rows.next(Batches.SIZE);
+      List<@Nullable Object[]> batch;
+      try {
+        batch = rows.next(Batches.SIZE);
+      } catch (SqlError failed) {
+        return error.after(lot, failed);
+      }
       if (!lot.addAll(batch)) {
         break;
       }

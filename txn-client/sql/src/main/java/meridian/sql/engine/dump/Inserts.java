@@ -12,6 +12,8 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.table.SnapshotRows;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.kept.FormerJson;
 import meridian.sql.syntax.Identifiers;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,7 @@ final class Inserts {
   private final TableDescription table;
   private final List<Integer> positions;
   private final String head;
+  private final boolean keepsJson;
   private final Consumer<String> statements;
   private final StringBuilder pending = new StringBuilder();
   private int rows;
@@ -31,6 +34,7 @@ final class Inserts {
   Inserts(BoundCatalog catalog, TableDefinition definition, Consumer<String> statements) {
     this.table = catalog.description(definition);
     this.statements = statements;
+    this.keepsJson = FormerJson.isUsedBy(definition);
     List<ColumnDefinition> columns = definition.visibleColumns();
     this.positions =
         IntStream.range(0, columns.size())
@@ -65,7 +69,8 @@ final class Inserts {
     }
     var values = new StringJoiner(", ", rows == 0 ? "\n(" : ",\n(", ")");
     for (int i = 0; i < row.length; i++) {
-      values.add(Literals.of(row[i], table.columns().get(positions.get(i)).field().type()));
+      Type<?> type = table.columns().get(positions.get(i)).field().type();
+      values.add(keepsJson ? Literals.keepingJson(row[i], type) : Literals.of(row[i], type));
     }
     pending.append(values);
     if (++rows == ROWS_MAX || pending.length() > CHARS_MAX) {

@@ -1,10 +1,16 @@
 package meridian.sql.engine.dump;
 
+import static meridian.sql.engine.json.JsonbType.JSONB;
+import static meridian.sql.engine.types.TextType.TEXT;
+
 import java.math.BigDecimal;
+import meridian.sql.engine.json.Jsonb;
 import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.kept.FormerJson;
 import meridian.sql.engine.upgrade.kept.FormerStrings;
 import meridian.sql.engine.upgrade.kept.FormerTimes;
 import meridian.sql.syntax.Token;
@@ -30,6 +36,19 @@ final class Literals {
       return FormerStrings.call(text) + (type.base() instanceof ArrayType ? "::text[]" : "");
     }
     return FormerTimes.call(text, type.base()).orElseGet(() -> string(text));
+  }
+
+  /// Like [#of], but a `jsonb` value keeps the text in which it is stored.
+  static String keepingJson(@Nullable Object value, Type<?> type) {
+    if (value instanceof Jsonb json) {
+      return FormerJson.call(JSONB.storedText(json), false);
+    }
+    if (value instanceof ArrayValue array && type.base().equals(JSONB.array())) {
+      ArrayValue texts =
+          array.map(one -> one instanceof Jsonb json ? JSONB.storedText(json) : null);
+      return FormerJson.call(TEXT.array().format(texts, NeutralContext.INSTANCE), true);
+    }
+    return of(value, type);
   }
 
   /// Returns a string on one line, because editors and version control change line breaks.

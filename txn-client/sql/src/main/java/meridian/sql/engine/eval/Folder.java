@@ -161,9 +161,15 @@ public final class Folder {
             known.add(
                 isFree(value) ? value : new Local(known.size(), value.type(), value.modifier())));
     Scalar body = within(known, let.body());
-    return values.stream().allMatch(Folder::isFree) || !body.contains(Local.class::isInstance)
+    return values.stream().allMatch(Folder::isFree) || !usesLocals(body)
         ? body
         : new Scalar.Let(values, body);
+  }
+
+  /// Whether an expression needs the locals of its scope. An inner body has only its own.
+  private static boolean usesLocals(Scalar scalar) {
+    List<Scalar> operands = scalar instanceof Scalar.Let let ? let.values() : scalar.operands();
+    return scalar instanceof Local || operands.stream().anyMatch(Folder::usesLocals);
   }
 
   private Scalar within(List<Scalar> values, Scalar body) {

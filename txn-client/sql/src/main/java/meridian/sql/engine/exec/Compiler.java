@@ -16,6 +16,7 @@ import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Definition;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.Context;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +51,13 @@ public final class Compiler {
       case Relation.Scan scan -> new ScanOperator(this, scan);
       case Relation.Values values -> Streaming.values(this, values);
       case Relation.Filter(var input, var condition) ->
-          Streaming.filter(compile(input), over(input).compile(condition));
+          Streaming.filter(
+              compile(input), over(input).compile(condition), !Scalars.isVolatile(condition));
       case Relation.Project(var input, var definitions) ->
-          Streaming.project(compile(input), over(input).compile(valuesOf(definitions)));
+          Streaming.project(
+              compile(input),
+              over(input).compile(valuesOf(definitions)),
+              valuesOf(definitions).stream().noneMatch(Scalars::isVolatile));
       case Relation.Append append ->
           Streaming.append(append.inputs().stream().map(this::compile).toList());
       case Relation.Expand expand -> new ExpandOperator(this, expand);

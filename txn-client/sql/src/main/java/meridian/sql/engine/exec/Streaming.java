@@ -18,6 +18,7 @@ import meridian.sql.engine.eval.ScalarCompiler;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// The operators that hold no rows, and the parts from which others are built.
@@ -29,40 +30,47 @@ final class Streaming {
   static Operator values(Compiler compiler, Relation.Values values) {
     ScalarCompiler scalars = compiler.over(List.of());
     List<Evaluator[]> rows = values.rows().stream().map(scalars::compile).toList();
+    boolean isPure = !values.isVolatile();
     return frame -> {
       Iterator<Evaluator[]> rest = rows.iterator();
-      return map(
+      return each(
           of(Collections.nCopies(rows.size(), Frame.NO_ROW), frame),
-          none -> Evaluator.all(rest.next(), none, frame));
+          none -> Evaluator.all(rest.next(), none, frame),
+          isPure);
     };
   }
 
-  static Operator filter(Operator input, Evaluator condition) {
-    return frame -> filter(input.open(frame), row -> condition.holds(row, frame));
+  /// @param isPure whether the condition calls no volatile function
+  static Operator filter(Operator input, Evaluator condition, boolean isPure) {
+    return frame ->
+        each(input.open(frame), row -> condition.holds(row, frame) ? row : null, isPure);
   }
 
-  static Operator project(Operator input, Evaluator[] values) {
+  /// @param isPure whether the values call no volatile function
+  static Operator project(Operator input, Evaluator[] values, boolean isPure) {
     return new Operator() {
       @Override
       public Batches open(Frame frame) {
-        return projected(input.open(frame), values, frame);
+        return projected(input.open(frame), values, isPure, frame);
       }
 
       @Override
       public Batches first(long count, Frame frame) {
-        return projected(input.first(count, frame), values, frame);
+        return projected(input.first(count, frame), values, isPure, frame);
       }
     };
   }
 
   /// Ends a batch early if its computed texts are long, since no account limits a batch's memory.
-  private static Batches projected(Batches input, Evaluator[] values, Frame frame) {
+  private static Batches projected(Batches input, Evaluator[] values, boolean isPure, Frame frame) {
+    var error = new DeferredError(isPure);
     return new Batches() {
       private List<@Nullable Object[]> pending = List.of();
       private int next;
 
       @Override
       public List<@Nullable Object[]> next(int max) {
+        error.check();
         if (next == pending.size()) {
           pending = input.next(max);
           next = 0;
@@ -70,7 +78,11 @@ final class Streaming {
         var rows = new ArrayList<@Nullable Object[]>(Math.min(max, pending.size() - next));
         long bytes = 0;
         while (next < pending.size() && rows.size() < max && bytes < BATCH_BYTES_MAX) {
-          rows.add(Evaluator.all(values, pending.get(next++), frame));
+          try {
+            rows.add(Evaluator.all(values, pending.get(next++), frame));
+          } catch (SqlError failed) {
+            return error.after(rows, failed);
+          }
           for (Object value : rows.getLast()) {
             bytes +=
                 (value instanceof String || value instanceof byte[]) ? Memory.sizeOf(value) : 0;
@@ -104,31 +116,40 @@ final class Streaming {
   }
 
   static Batches filter(Batches input, Predicate<@Nullable Object[]> test) {
+    return each(input, row -> test.test(row) ? row : null, false);
+  }
+
+  static Batches map(Batches input, UnaryOperator<@Nullable Object[]> change) {
+    return each(input, change::apply, false);
+  }
+
+  /// Replaces a row, or returns null to leave it out.
+  private interface RowStep {
+    @Nullable Object @Nullable [] apply(@Nullable Object[] row);
+  }
+
+  private static Batches each(Batches input, RowStep step, boolean isPure) {
+    var error = new DeferredError(isPure);
     return max -> {
-      var kept = new ArrayList<@Nullable Object[]>();
-      while (kept.isEmpty()) {
+      error.check();
+      var rows = new ArrayList<@Nullable Object[]>();
+      while (rows.isEmpty()) {
         List<@Nullable Object[]> batch = input.next(max);
         if (batch.isEmpty()) {
           break;
         }
-        for (@Nullable Object[] row : batch) {
-          if (test.test(row)) {
-            kept.add(row);
+        try {
+          for (@Nullable Object[] row : batch) {
+            @Nullable Object @Nullable [] result = step.apply(row);
+            if (result != null) {
+              rows.add(result);
+            }
           }
+        } catch (SqlError failed) {
+          return error.after(rows, failed);
         }
       }
-      return kept;
-    };
-  }
-
-  static Batches map(Batches input, UnaryOperator<@Nullable Object[]> change) {
-    return max -> {
-      List<@Nullable Object[]> batch = input.next(max);
-      var changed = new ArrayList<@Nullable Object[]>(batch.size());
-      for (@Nullable Object[] row : batch) {
-        changed.add(change.apply(row));
-      }
-      return changed;
+      return rows;
     };
   }
 

@@ -1,5 +1,6 @@
 package meridian.sql.engine.functions;
 
+import static meridian.sql.engine.time.TimeTzType.TIMETZ;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.PseudoType.ANYARRAY;
@@ -318,6 +319,9 @@ final class ArrayFunctions {
     }
     Type<Object> type = call.type(0);
     Members.checkComparable(type);
+    if (type.base().equals(TIMETZ)) { // PostgreSQL misreads such thresholds.
+      throw SqlError.unsupported("width_bucket with an array of timetz", "cast the values to time");
+    }
     int low = 0;
     for (int high = thresholds.size(); low < high; ) {
       int middle = (low + high) >>> 1;

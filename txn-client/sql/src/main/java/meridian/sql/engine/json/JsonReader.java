@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import tools.jackson.core.JacksonException;
@@ -33,6 +34,9 @@ final class JsonReader {
                   .build())
           .build();
 
+  private static final Pattern STRING_PART =
+      Pattern.compile("(?:[^\\\\\\x00-\\x1f]|\\\\[\\\\/bfnrt]|\\\\u\\p{XDigit}{4})*+");
+
   private final String text;
   private final JsonParser parser;
 
@@ -51,7 +55,11 @@ final class JsonReader {
           int quote = text.lastIndexOf('"', zero);
           boolean opensString =
               text.chars().limit(quote + 1).filter(c -> c == '"').count() % 2 == 1;
-          return opensString && quote <= offset ? untranslatable() : unexpected(offset);
+          return opensString
+                  && quote <= offset
+                  && STRING_PART.matcher(text).region(quote + 1, zero).matches()
+              ? untranslatable()
+              : unexpected(offset);
         });
   }
 

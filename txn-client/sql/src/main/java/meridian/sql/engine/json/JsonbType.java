@@ -71,7 +71,11 @@ public final class JsonbType extends Type<Jsonb> {
 
   @Override
   public Jsonb load(TupleReader in, int modifier) {
-    String text = new String(in.bytes(), StandardCharsets.UTF_8);
+    return asStored(new String(in.bytes(), StandardCharsets.UTF_8));
+  }
+
+  /// Returns a value whose [#storedText] is a given one.
+  public Jsonb asStored(String text) {
     Jsonb value = Jsonb.parse(text);
     // The other kinds have one text, and shared instances.
     if (!value.kind().isScalar() || value.kind() == Json.Kind.NUMBER) {

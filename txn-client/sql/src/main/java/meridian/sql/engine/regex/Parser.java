@@ -15,7 +15,9 @@ import meridian.sql.engine.types.Ascii;
 final class Parser {
   private static final int BOUND_MAX = 255;
   private static final int DEPTH_MAX = 100;
-  private static final int LENGTH_MAX = 100_000;
+
+  /// PostgreSQL runs out of stack on a literal that is not much longer.
+  private static final int LENGTH_MAX = 30_000;
 
   private static final List<Anchor> ESCAPED_ANCHORS =
       List.of(

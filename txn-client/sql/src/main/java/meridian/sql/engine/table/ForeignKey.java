@@ -35,8 +35,40 @@ public final class ForeignKey {
     this.children = new KeySearch(child, childPositions(), parents.fields());
   }
 
+  /// The foreign keys of a table. Finding those that reference it takes a look at every table, so
+  /// no statement should repeat that.
+  static final class OfTable {
+    private final Schemas catalog;
+    private volatile @Nullable List<ForeignKey> declared;
+    private volatile @Nullable List<ForeignKey> referencing;
+
+    private OfTable(Schemas catalog) {
+      this.catalog = catalog;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Two uncommitted catalogs can have one version.
+    static OfTable of(KeyValueTable table, Schemas catalog) {
+      OfTable known = table.foreignKeys;
+      if (known == null || known.catalog != catalog) {
+        known = new OfTable(catalog);
+        table.foreignKeys = known;
+      }
+      return known;
+    }
+  }
+
   /// Returns the foreign keys that a table declares.
   public static List<ForeignKey> of(KeyValueTable table, Schemas catalog) {
+    OfTable all = OfTable.of(table, catalog);
+    List<ForeignKey> known = all.declared;
+    if (known == null) {
+      known = findDeclared(table, catalog);
+      all.declared = known;
+    }
+    return known;
+  }
+
+  private static List<ForeignKey> findDeclared(KeyValueTable table, Schemas catalog) {
     return declaredBy(table.description().definition())
         .map(key -> new ForeignKey(table, key, catalog))
         .toList();
@@ -45,6 +77,16 @@ public final class ForeignKey {
   /// Returns the foreign keys that reference a table. That of a partitioned table stands for the
   /// copies in its partitions.
   public static List<ForeignKey> to(KeyValueTable table, Schemas catalog) {
+    OfTable all = OfTable.of(table, catalog);
+    List<ForeignKey> known = all.referencing;
+    if (known == null) {
+      known = findReferencing(table, catalog);
+      all.referencing = known;
+    }
+    return known;
+  }
+
+  private static List<ForeignKey> findReferencing(KeyValueTable table, Schemas catalog) {
     return catalog.stored().all(TableDefinition.class).stream()
         .flatMap(
             other ->

@@ -60,6 +60,13 @@ public final class KeyValueTable implements ChangeableTable {
   private volatile @Nullable RowRules rules;
   private volatile Optional<Computed> computed = Optional.empty();
 
+  /// The foreign keys from and to it, under the catalog that was used last. Threads may race to
+  /// replace them, which only costs time.
+  volatile ForeignKey.@Nullable OfTable foreignKeys;
+
+  /// The tablespaces to which every write is repeated.
+  final List<Long> mirrors;
+
   final RowFormat format;
   final Optional<Homes> homes;
   final StoredIndex rows;
@@ -70,6 +77,7 @@ public final class KeyValueTable implements ChangeableTable {
   public KeyValueTable(TableDescription description) {
     TableDefinition definition = description.definition();
     this.description = description;
+    this.mirrors = definition.keys().mirrors();
     this.format = new RowFormat(description);
     this.homes =
         definition.placement() instanceof Placement.ByColumn byColumn

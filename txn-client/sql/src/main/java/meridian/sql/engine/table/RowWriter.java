@@ -40,7 +40,6 @@ public final class RowWriter {
   private final Storage storage;
   private final Storage latest;
   private final Frame frame;
-  private final List<Long> mirrors;
 
   /// The keys that were read ahead, and had no value then.
   private final Set<Key> free = new HashSet<>();
@@ -58,7 +57,6 @@ public final class RowWriter {
     this.storage = storage;
     this.latest = storage.latest(Storage.Purpose.AHEAD);
     this.frame = rules.newFrame(context);
-    this.mirrors = table.description().definition().keys().mirrors();
   }
 
   public KeyValueTable table() {
@@ -363,7 +361,7 @@ public final class RowWriter {
       return;
     }
     storage.write(key, Optional.ofNullable(before), Optional.ofNullable(after));
-    for (long mirror : mirrors) {
+    for (long mirror : table.mirrors) {
       storage.write(
           SqlKeyLayout.in(mirror, key), Optional.ofNullable(before), Optional.ofNullable(after));
     }

@@ -93,11 +93,6 @@ record DumpedColumn(
     return DumpedTable.printedByH2(sql, in);
   }
 
-  /// Whether its times have more digits than PostgreSQL's.
-  boolean hasNanoseconds() {
-    return type.matches("TIME(STAMP)?\\([789]\\).*");
-  }
-
   /// Returns its type in PostgreSQL's dialect.
   String sqlType(BoundCatalog catalog) {
     String plain = type.replaceAll("ORDINAL\\((\\d*)\\)", "$1");

@@ -1,17 +1,26 @@
 package meridian.sql.engine.upgrade;
 
+import static meridian.sql.engine.json.JsonbType.JSONB;
 import static meridian.sql.engine.time.TimeType.TIME;
 import static meridian.sql.engine.time.TimestampType.TIMESTAMP;
 import static meridian.sql.engine.time.TimestampType.TIMESTAMPTZ;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.kept.FormerJson;
 import meridian.sql.engine.upgrade.kept.FormerStrings;
 import meridian.sql.engine.upgrade.kept.FormerTimes;
 import meridian.sql.syntax.Token;
@@ -28,15 +37,26 @@ record DumpedRows(DumpedText text) {
   private static final Pattern EARLY_YEAR = Pattern.compile("(-\\d+|0+)(-\\d\\d-\\d\\d.*)");
 
   /// Reads the statement from after INSERT INTO.
-  List<String> translate(Names names) {
+  List<String> translate(BoundCatalog catalog) {
     Tokens in = text.in();
+    QualifiedName table = text.qualifiedName(catalog.names());
+    List<String> columns = text.names();
     String head =
         "INSERT INTO %s %s %s "
             .formatted(
-                text.qualifiedName(names).sql(),
-                DumpedText.list(text.names()),
+                table.sql(),
+                DumpedText.list(columns),
                 in.expectAny("OVERRIDING SYSTEM VALUE VALUES", "VALUES"));
-    List<String> rows = in.list(() -> String.join(",", in.enclosedList(this::value)));
+    Set<String> keptJson = keptJson(catalog, table);
+    List<String> rows =
+        in.list(
+            () -> {
+              Iterator<String> column = columns.iterator();
+              return String.join(
+                  ",",
+                  in.enclosedList(
+                      () -> value(column.hasNext() && keptJson.contains(column.next()))));
+            });
     in.expectEnd();
     return rows.stream()
         .gather(Gatherers.windowFixed(ROWS_PER_STATEMENT))
@@ -44,12 +64,29 @@ record DumpedRows(DumpedText text) {
         .toList();
   }
 
-  private String value() {
+  /// Returns the `jsonb` columns of a table whose expressions depend on their stored texts.
+  private static Set<String> keptJson(BoundCatalog catalog, QualifiedName name) {
+    if (!(catalog.names().relation(name).map(Names.Entry::definition).orElse(null)
+            instanceof TableDefinition table
+        && FormerJson.isUsedBy(table))) {
+      return Set.of();
+    }
+    return table.columns().stream()
+        .map(catalog::field)
+        .filter(field -> ColumnTypes.element(field.type().base()).equals(JSONB))
+        .map(Field::name)
+        .collect(Collectors.toSet());
+  }
+
+  private String value(boolean keepsJson) {
     boolean isArray = text.in().is("ARRAY");
     int start = text.in().index();
     String value = constant();
     if (value == null) {
       return "NULL";
+    }
+    if (keepsJson) {
+      return FormerJson.call(value, isArray);
     }
     Optional<String> time =
         timeTypeSince(start)

@@ -163,9 +163,7 @@ record DumpedTable(
       DumpedColumn column = columns.get(i);
       Field field = fields.get(i);
       String object = " of column " + column.name() + " of " + table.stored();
-      if (column.hasNanoseconds()) {
-        report.notice("the times" + object + " are rounded to microseconds");
-      }
+
       Optional<String> initial =
           column
               .initial()

@@ -101,7 +101,7 @@ public record FormerDump(BoundCatalog catalog, Report report) {
             "COMMENT ON COLUMN",
             "ALTER SEQUENCE");
     return switch (verb) {
-      case "INSERT INTO" -> new DumpedRows(text).translate(names());
+      case "INSERT INTO" -> new DumpedRows(text).translate(catalog);
       case "CREATE SCHEMA IF NOT EXISTS" -> List.of(verb + " " + quoteIdent(text.name()));
       case "CREATE TYPE", "CREATE DOMAIN", "CREATE SEQUENCE", "COMMENT ON VIEW" ->
           List.of(verb + " " + name(text) + " " + text.rest());

@@ -79,3 +79,11 @@ SELECT ROW(NULL, 1) <= ROW(c::int2, 2) FROM (SELECT 100000 AS c OFFSET 0) t
 SELECT c::int2 + (ROW(NULL, 1) > ROW(c, c))::int FROM (SELECT 100000 AS c OFFSET 0) t
 SELECT initcap(c::name), initcap('é'::text::name), initcap('é'::name) FROM (SELECT 'é'::bpchar AS c OFFSET 0) t
 SELECT '22003003-04-12 0:05:06 America/New_York'::timetz, '500000-07-01 0:05 America/New_York'::timetz
+SELECT 1 / (i - 1) FROM (SELECT i, (30000 * i)::int2 AS s FROM generate_series(1, 2) i OFFSET 0) t WHERE s > 0
+SELECT 1 / (i - 1) FROM generate_series(1, 2) i WHERE (30000 * i)::int2 > 0
+INSERT INTO a (id) SELECT 1 / (2 - i) FROM generate_series(1, 2) i
+SELECT (SELECT 1 / i FROM (VALUES (1), (0)) t (i))
+SELECT "timestamp"('2025-03-08 02:30'::timestamp(0))
+SELECT '"\u\u000000"'::jsonb
+SELECT '[1 "a\n\u0000"]'::jsonb
+SELECT CASE i::int2 WHEN NULL THEN 1 ELSE nullif(i + 1, 2) END FROM (SELECT 70000 AS i OFFSET 0) t

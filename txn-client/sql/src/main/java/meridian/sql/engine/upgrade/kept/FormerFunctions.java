@@ -12,12 +12,15 @@ import static meridian.sql.engine.types.TextType.TEXT;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.json.Json;
 import meridian.sql.engine.json.JsonText;
+import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
 
@@ -55,28 +58,14 @@ public final class FormerFunctions {
               FLOAT8,
               FLOAT8));
 
-  private static final List<Overload> TIMES =
-      FormerTimes.TYPES.stream()
-          .flatMap(
-              type ->
-                  Stream.of(
-                      function(
-                          type.name(),
-                          type,
-                          call -> FormerTimes.parse(call.get(0, TEXT), type, call.context()),
-                          TEXT),
-                      function(
-                          type.name(),
-                          type.array(),
-                          call ->
-                              call.get(0, TEXT.array())
-                                  .map(
-                                      text ->
-                                          text == null
-                                              ? null
-                                              : FormerTimes.parse(
-                                                  (String) text, type, call.context())),
-                          TEXT.array())))
+  /// The functions with which a dump restores values that a literal would change.
+  private static final List<Overload> READERS =
+      Stream.concat(
+              FormerTimes.TYPES.stream()
+                  .flatMap(
+                      type ->
+                          readers(type, (text, context) -> FormerTimes.parse(text, type, context))),
+              readers(JSONB.erased(), (text, _) -> JSONB.asStored(text)))
           .toList();
 
   private FormerFunctions() {}
@@ -87,9 +76,21 @@ public final class FormerFunctions {
           "meridian_convention, with which a dump of release 0.5.0 asks for H2's result,",
           "delete that name from the dump, to accept PostgreSQL's result");
     }
-    return Stream.concat(ALL.stream(), TIMES.stream())
+    return Stream.concat(ALL.stream(), READERS.stream())
         .filter(one -> name.equals(List.of(one.name())))
         .toList();
+  }
+
+  /// Returns the functions that read one value of a type, and an array.
+  private static Stream<Overload> readers(
+      Type<Object> type, BiFunction<String, Context, Object> read) {
+    Body.General<ArrayValue> each =
+        call ->
+            call.get(0, TEXT.array())
+                .map(text -> text == null ? null : read.apply((String) text, call.context()));
+    return Stream.of(
+        function(type.name(), type, call -> read.apply(call.get(0, TEXT), call.context()), TEXT),
+        function(type.name(), type.array(), each, TEXT.array()));
   }
 
   private static <R> Overload function(

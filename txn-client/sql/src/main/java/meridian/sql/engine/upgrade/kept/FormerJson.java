@@ -2,13 +2,28 @@ package meridian.sql.engine.upgrade.kept;
 
 import java.math.BigDecimal;
 import java.util.stream.Collectors;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.json.JsonText;
 import meridian.sql.engine.json.Jsonb;
+import meridian.sql.syntax.Token;
 
 /// The texts of JSON values. They kept the order of an object's members, also in `jsonb`, and had
 /// Java's notation for numbers.
 public final class FormerJson {
   private FormerJson() {}
+
+  /// Whether an expression of a table depends on the text in which its `jsonb` values are stored.
+  public static boolean isUsedBy(TableDefinition table) {
+    return table.expressions().anyMatch(sql -> sql.contains("former_json("));
+  }
+
+  /// Returns a call whose result is a `jsonb` value, or an array of them, with given stored texts.
+  public static String call(String text, boolean isArray) {
+    return "former_jsonb(%s%s)"
+        .formatted(
+            FormerStrings.needsCall(text) ? FormerStrings.call(text) : Token.literal(text),
+            isArray ? "::text[]" : "");
+  }
 
   /// @param isSpaced whether a space follows each comma and colon, as it did through a gateway
   public static String text(JsonText value, boolean isSpaced) {
