@@ -255,7 +255,7 @@ public final class ExportVerifier {
       }
     }
     closed = header.closed();
-    Completeness.commitTimes(records).forEach(ts -> commits.add(header.shard(), ts));
+    commits.add(header, records);
     visitor.accept(header, records);
   }
 

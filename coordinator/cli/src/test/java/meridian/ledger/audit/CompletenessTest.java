@@ -17,6 +17,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.Value;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +70,22 @@ class CompletenessTest {
     shows("s2 is not retired", audit.verify(64, "--retired s2"));
     shows(warning, node(0, "", audit.head(), audit.export()));
     shows("shard s2 is complete only", node(1, THROUGH_SECOND, audit.head(), audit.export()));
+  }
+
+  @Test
+  void aLargeTransactionCountsOnceAlthoughItsRecordIsRepeated() throws IOException {
+    put(low, 100, "alice", "opening");
+    put(high, 300, "zoe", "opening");
+    Timestamp ts = Timestamp.ofMillis(200);
+    var large = new ChainRecord.Committed(new TxnId(ts, 1, 77, 0), ts);
+    Timestamp before = Timestamp.ofMillis(150);
+    low.append(before, large);
+    low.append(before, large, new ChainRecord.Written(Key.utf8("a"), ts, Optional.empty()));
+    low.append(ts, large, new ChainRecord.Written(Key.utf8("b"), ts, Optional.empty()));
+    audit.keep(low, high);
+    audit.copy(low, high);
+
+    shows("\"commits\":2,", audit.verify(0, "--format json"));
   }
 
   @Test
