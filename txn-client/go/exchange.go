@@ -51,8 +51,10 @@ type exchange struct {
 	first    *message
 }
 
-// send makes one attempt, and reads the first message.
+// send makes one attempt, and reads the first message. It may change the body.
 func (t *transport) send(ctx context.Context, gateway int, call string, body fields, limit time.Duration) (*exchange, *failure) {
+	further, _ := body["lines"].(lines)
+	delete(body, "lines")
 	content, err := json.Marshal(body)
 	if err != nil {
 		return nil, &failure{Reason: "INVALID_ARGUMENT", Message: err.Error()}
@@ -62,6 +64,12 @@ func (t *transport) send(ctx context.Context, gateway int, call string, body fie
 		return nil, &failure{Reason: "INVALID_ARGUMENT", Message: err.Error()}
 	}
 	request.Header.Set("Content-Type", "application/json")
+	if len(further) > 0 {
+		request.Header.Set("Content-Type", "application/x-ndjson")
+		all := append(net.Buffers{content}, further...)
+		request.Body, request.GetBody = io.NopCloser(&all), nil
+		request.ContentLength += int64(further.size())
+	}
 	if t.config.User != "" {
 		request.SetBasicAuth(t.config.User, t.config.Password)
 	}

@@ -18,13 +18,14 @@ type Tx struct {
 	Reader
 	transport *transport
 
-	mutex         sync.Mutex
-	runningReads  int
-	seen          []string
-	writes, locks []fields
-	hold          string
-	failure       error
-	ended         bool
+	mutex        sync.Mutex
+	runningReads int
+	seen         []string
+	writes       writeLog
+	locks        []fields
+	hold         string
+	failure      error
+	ended        bool
 }
 
 // Transact runs the function as a strictly serializable transaction, which commits at most once.
@@ -35,7 +36,7 @@ func (c *Client) Transact(ctx context.Context, function func(*Tx) error) error {
 	deadline := time.Now().Add(c.transport.config.Timeout)
 	var pauses backoff
 	for {
-		tx := &Tx{transport: c.transport, seen: []string{}, writes: []fields{}}
+		tx := &Tx{transport: c.transport, seen: []string{}, writes: writeLog{ofKey: map[string][]int{}}}
 		tx.Reader = tx.reader(false)
 		functionErr, endErr := tx.run(ctx, function)
 		if endErr == nil {
@@ -68,42 +69,47 @@ func (tx *Tx) ForUpdate() Reader { return tx.reader(true) }
 
 // Put sets a key.
 func (tx *Tx) Put(key string, value []byte, options ...PutOption) {
-	tx.record(&tx.writes, fields{"put": putFields(key, value, options)})
+	tx.write(key, fields{"put": putFields(key, value, options)})
 }
 
 // Delete deletes a key if it exists.
-func (tx *Tx) Delete(key string) { tx.record(&tx.writes, fields{"delete": keyFields(key)}) }
+func (tx *Tx) Delete(key string) { tx.write(key, fields{"delete": keyFields(key)}) }
 
 // Add adds to a counter without reading it.
 func (tx *Tx) Add(key string, delta int64) {
-	tx.record(&tx.writes, fields{"add": addFields(key, delta)})
+	tx.write(key, fields{"add": addFields(key, delta)})
 }
 
 // DeleteRange deletes a range.
 func (tx *Tx) DeleteRange(keys Range) {
-	tx.record(&tx.writes, fields{"deleteRange": merge(keys.fields(), fields{"all": keys.All})})
+	tx.write("", fields{"deleteRange": merge(keys.fields(), fields{"all": keys.All})})
 }
 
 // Require makes the commit fail with [ErrLost] unless the lock is still held.
-func (tx *Tx) Require(lock Fence) { tx.record(&tx.locks, lock.fields()) }
+func (tx *Tx) Require(lock Fence) {
+	tx.record(func() { tx.locks = append(tx.locks, lock.fields()) })
+}
 
-func (tx *Tx) record(list *[]fields, entry fields) {
+func (tx *Tx) write(key string, write fields) { tx.record(func() { tx.writes.add(key, write) }) }
+
+func (tx *Tx) record(change func()) {
 	tx.mutex.Lock()
 	defer tx.mutex.Unlock()
 	if tx.ended {
 		panic(errTxEnded)
 	}
-	*list = append(*list, entry)
+	change()
 }
 
+// The option "pending" counts the writes so far, and read replaces it with those that matter.
 func (tx *Tx) reader(forUpdate bool) Reader {
 	return Reader{tx.read, func(call string) fields {
 		tx.mutex.Lock()
 		defer tx.mutex.Unlock()
 		if call == "get" {
-			return fields{"pending": tx.writes, "forUpdate": forUpdate, "hold": tx.hold}
+			return fields{"pending": len(tx.writes.all), "forUpdate": forUpdate, "hold": tx.hold}
 		}
-		return fields{"pending": tx.writes}
+		return fields{"pending": len(tx.writes.all)}
 	}}
 }
 
@@ -111,7 +117,10 @@ func (tx *Tx) read(ctx context.Context, call string, request fields) (*message, 
 	if !tx.beginRead() {
 		return nil, errTxEnded
 	}
-	response, err := tx.transport.call(ctx, call, request)
+	tx.mutex.Lock()
+	pending := tx.writes.pending(request, request["pending"].(int))
+	tx.mutex.Unlock()
+	response, err := tx.transport.call(ctx, call, merge(request, fields{"pending": pending}))
 	tx.mutex.Lock()
 	defer tx.mutex.Unlock()
 	tx.runningReads--
@@ -157,13 +166,16 @@ func (tx *Tx) end(ctx context.Context, commit bool) (err error) {
 	if tx.failure != nil {
 		return tx.failure
 	}
-	request := fields{"unchanged": tx.seen, "hold": tx.hold}
+	var writes []fields
+	if commit {
+		writes = tx.writes.all
+	}
+	request := merge(commitFields(tx.seen, writes), fields{"hold": tx.hold})
 	isGuarded := commit && len(tx.locks) > 0
 	if isGuarded {
 		request["locks"] = tx.locks
 	}
-	if commit && len(tx.writes) > 0 {
-		request["writes"] = tx.writes
+	if len(writes) > 0 {
 		_, err = tx.transport.write(ctx, "commit", request)
 	} else if len(tx.seen) > 0 || isGuarded {
 		_, err = tx.transport.call(ctx, "commit", request)

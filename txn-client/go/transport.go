@@ -14,6 +14,8 @@ const (
 	firstAttempt = 3 * time.Second
 	attemptMax   = time.Minute
 	undoWait     = 500 * time.Millisecond
+	// A large commit gets more time for each byte.
+	timePerByte = 4 * time.Microsecond
 )
 
 var errClientClosed = &Error{"CLOSED", "the client is closed"}
@@ -73,7 +75,10 @@ func undo(ctx context.Context, cleanUp func()) {
 // open repeats a request until a gateway accepts it. Each attempt may take wait longer.
 func (t *transport) open(ctx context.Context, call string, body fields, wait time.Duration) (*exchange, error) {
 	left := t.config.Timeout
-	deadline := time.Now().Add(left)
+	further, _ := body["lines"].(lines)
+	more := time.Duration(further.size()) * timePerByte
+	wait += more
+	deadline := time.Now().Add(shorter(left+more, timeoutMax))
 	patience := shorter(firstAttempt, left/3)
 	if end, ok := ctx.Deadline(); ok {
 		third := time.Until(end) / 3

@@ -65,12 +65,18 @@ class Gateway:
 
     async def send(self, call: str, body: Json, limits: Limits) -> "Exchange":
         """Makes one attempt, and reads the first message."""
+        body = body.copy()
+        lines: list[bytes] = body.pop("lines", [])
         content = json.dumps(body, ensure_ascii=False, separators=(",", ":")).encode()
-        head = f"POST /v1/{call} HTTP/1.1\r\n{self._headers}Content-Length: {len(content)}\r\n\r\n"
+        size = len(content) + sum(map(len, lines))
+        kind = "Content-Type: application/x-ndjson\r\n" if lines else ""
+        head = f"POST /v1/{call} HTTP/1.1\r\n{self._headers}{kind}Content-Length: {size}\r\n\r\n"
         connection = self._take_idle() or await self._connect(limits)
         exchange = Exchange(self, connection)
         try:
             await connection.send(head.encode() + content, limits)
+            for line in lines:
+                await connection.send(line, limits)
             exchange.first = await exchange.read(limits)
         except AttemptFailed as failure:
             if failure.__cause__:

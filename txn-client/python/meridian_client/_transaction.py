@@ -25,6 +25,7 @@ from ._lease import BaseLease, BaseLock, Fence
 from ._limits import Limits
 from ._threads import complete
 from ._transport import Transport, pauses
+from ._writes import Writes, commit_fields
 
 A = TypeVar("A", bound="_Attempt")
 
@@ -37,7 +38,7 @@ class _Attempt:
         self._limits = limits
         self._transport = transport
         self._seen: set[str] = set()
-        self._writes: list[Json] = []
+        self._writes = Writes()
         self._locks: list[Json] = []
         self._hold = ""
         self._failure: MeridianError | None = None
@@ -80,7 +81,7 @@ class _Attempt:
 
     def _write(self, write: Json) -> None:
         with self._while_open():
-            self._writes.append(write)
+            self._writes.add(write)
 
     async def _get_rows(self, keys: Sequence[Key], for_update: bool) -> list[Row | None]:
         return await _reader.get_rows(
@@ -88,10 +89,11 @@ class _Attempt:
         )
 
     def _read(self, options: Json) -> _reader.Read:
-        options = options | {"pending": self._writes.copy()}
+        count = len(self._writes.all)
 
         async def read(call: str, request: Json) -> Json:
             with self._while_open():
+                request = request | {"pending": self._writes.pending(call, request, count)}
                 self._running_reads += 1
             try:
                 response = (await self._transport.call(call, request | options, self._limits)).first
@@ -120,9 +122,10 @@ class _Attempt:
         if self._failure:
             raise self._failure
         locks = self._locks if commit else []
-        request: Json = {"unchanged": list(self._seen), "hold": self._hold, "locks": locks}
-        if commit and self._writes:
-            await self._transport.write("commit", request | {"writes": self._writes}, self._limits)
+        writes = self._writes.all if commit else []
+        request = commit_fields(list(self._seen), writes) | {"hold": self._hold, "locks": locks}
+        if writes:
+            await self._transport.write("commit", request, self._limits)
         elif self._seen or locks:
             await self._transport.call("commit", request, self._limits)
 

@@ -25,6 +25,8 @@ ATTEMPT_SECONDS_MAX = 60.0
 # The gateway gets less time than the attempt, so that its answer can still arrive.
 GATEWAY_SHARE = 0.8
 UNDO_SECONDS = 0.5
+# A large commit gets more time, as if it were applied at this rate.
+BYTES_PER_SECOND_MIN = 250_000
 
 log = logging.getLogger("meridian_client")
 
@@ -81,7 +83,9 @@ class Transport:
             raise MeridianError("CLOSED", "the client is closed")
         limits.check()
         budget = max(0.01, self.budget(limits) if budget is None else budget)
-        retries = limits.within(budget)
+        more = sum(map(len, body.get("lines", ()))) / BYTES_PER_SECOND_MIN
+        wait += more
+        retries = limits.within(max(budget, min(budget + more, TIMEOUT_SECONDS_MAX)))
         patience = min(FIRST_ATTEMPT_SECONDS, budget / 3, max(1, limits.left() / 3))
         first_epoch = self._epoch
         in_doubt = False

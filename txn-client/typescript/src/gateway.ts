@@ -70,8 +70,10 @@ export class Exchange<M extends Message> {
     body: Fields,
     signal?: AbortSignal,
   ) {
-    const content = JSON.stringify(body);
+    const { lines = [], ...first } = body as Fields & { lines?: Buffer[] };
+    const content = JSON.stringify(first);
     const request = gateway.request(call);
+    if (lines.length > 0) request.setHeader("content-type", "application/x-ndjson");
     const connected = () => {
       this.#isConnected = true;
     };
@@ -83,7 +85,7 @@ export class Exchange<M extends Message> {
     signal?.addEventListener("abort", cancel);
     request.once("close", () => signal?.removeEventListener("abort", cancel));
     this.#request = request;
-    this.#lines = this.#send(content);
+    this.#lines = this.#send([content, ...lines]);
   }
 
   /** Returns the next message. A failure ends the exchange. */
@@ -127,9 +129,11 @@ export class Exchange<M extends Message> {
     }
   }
 
-  async *#send(content: string): AsyncGenerator<string, void> {
+  async *#send(parts: (string | Buffer)[]): AsyncGenerator<string, void> {
     const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-      this.#request.on("response", resolve).on("error", reject).end(content);
+      this.#request.on("response", resolve).on("error", reject);
+      for (const part of parts.slice(0, -1)) this.#request.write(part);
+      this.#request.end(parts.at(-1));
     });
     this.#status = response.statusCode;
     let unfinished = "";

@@ -15,6 +15,7 @@ import { checkLimits, combine, type Limits, leftMs } from "./limits.js";
 import type { Fields, ReadResponses } from "./messages.js";
 import { type Read, Reader } from "./reader.js";
 import { backOff, type Transport, undo } from "./transport.js";
+import { commitFields, Writes } from "./writes.js";
 
 /** A hold lapses by itself in about this time. */
 const RELEASE_MS = 2000;
@@ -28,7 +29,7 @@ export class Transaction extends Reader {
   readonly #transport: Transport;
   readonly #limits: Limits;
   readonly #seen = new Set<string>();
-  readonly #writes: Fields[] = [];
+  readonly #writes = new Writes();
   readonly #locks: Fields[] = [];
   #hold = "";
   #lastReadForUpdate: Promise<unknown> = Promise.resolve();
@@ -105,15 +106,16 @@ export class Transaction extends Reader {
 
   #write(write: Fields): void {
     this.#checkOpen();
-    this.#writes.push(write);
+    this.#writes.add(write);
   }
 
   #beginRead(forUpdate: boolean, limits: Limits): Read {
-    const pending = [...this.#writes];
+    const count = this.#writes.all.length;
     return (call, request) => {
       // Each read for update extends the hold of the previous one, so they cannot overlap.
       const response = this.#lastReadForUpdate.then(() => {
         const holding = call === "get" && { forUpdate, hold: this.#hold };
+        const pending = this.#writes.pending(call, request, count);
         return this.#read(call, { ...request, ...holding, pending }, limits);
       });
       if (forUpdate) this.#lastReadForUpdate = Promise.allSettled([response]);
@@ -152,10 +154,12 @@ export class Transaction extends Reader {
     }
     const hold = this.#hold;
     if (this.#failure) throw this.#failure;
-    const request = { unchanged: [...this.#seen], hold, locks: commit ? this.#locks : [] };
-    if (commit && this.#writes.length > 0) {
-      await this.#transport.write("commit", { ...request, writes: this.#writes }, this.#limits);
-    } else if (this.#seen.size > 0 || request.locks.length > 0) {
+    const writes = commit ? this.#writes.all : [];
+    const locks = commit ? this.#locks : [];
+    const request = { ...commitFields([...this.#seen], writes), hold, locks };
+    if (writes.length > 0) {
+      await this.#transport.write("commit", request, this.#limits);
+    } else if (this.#seen.size > 0 || locks.length > 0) {
       await this.#transport.call("commit", request, this.#limits);
     }
   }

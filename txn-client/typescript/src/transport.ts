@@ -7,12 +7,15 @@ import { AttemptFailed, Exchange, type Gateway } from "./gateway.js";
 import { checkLimits, type Limits, leftMs } from "./limits.js";
 import type { Failure, Fields, Message } from "./messages.js";
 import { PROBE_MS, Selector } from "./selector.js";
+import { sizeOf } from "./writes.js";
 
 const FIRST_ATTEMPT_MS = 3000;
 const ATTEMPT_MS_MAX = 60_000;
 /** The gateway gets less time than the attempt, so that its answer can still arrive. */
 const GATEWAY_SHARE = 0.8;
 const UNDO_MS = 500;
+/** A large commit gets more time, as if it were applied at this rate. */
+const BYTES_PER_MS_MIN = 250;
 /** Well within the hour for which the cluster recognizes a repeated write. */
 export const TIMEOUT_MS_MAX = 1_800_000;
 
@@ -98,8 +101,11 @@ export class Transport {
     options: RequestOptions,
   ): Promise<Reply<M>> {
     checkLimits(options);
-    const { budgetMs = this.budgetMs(options), waitMs = 0, signal } = options;
-    const deadline = performance.now() + Math.min(budgetMs, leftMs(options));
+    const { budgetMs = this.budgetMs(options), signal } = options;
+    const moreMs = sizeOf((body.lines as Buffer[] | undefined) ?? []) / BYTES_PER_MS_MIN;
+    const waitMs = (options.waitMs ?? 0) + moreMs;
+    const retryMs = Math.max(budgetMs, Math.min(budgetMs + moreMs, TIMEOUT_MS_MAX));
+    const deadline = performance.now() + Math.min(retryMs, leftMs(options));
     const firstEpoch = this.#epoch;
     const untrusted = new Set<Gateway>();
     let patience = Math.min(FIRST_ATTEMPT_MS, budgetMs / 3, Math.max(1000, leftMs(options) / 3));

@@ -1,5 +1,6 @@
 package meridian.conformance;
 
+import meridian.model.KeyRange;
 import static meridian.conformance.Driver.assertFails;
 import static meridian.conformance.Driver.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -120,6 +121,41 @@ record CallChecks(Handle db, Database java, String base) {
         });
     assertEquals(expected, db.scan("prefix", base));
     assertFails("CLOSED", () -> attempts.getLast().put(base + "late", ""));
+  }
+
+  /// The writes exceed both a request and the gateway's buffer for a transaction.
+  void largeTransaction() {
+    String value = "v".repeat(800_000);
+    db.put(base + "read", "1");
+    db.transact(
+        tx -> {
+          assertEquals("1", tx.get(base + "read"));
+          tx.add(base + "read", 1);
+          IntStream.range(0, 20).forEach(i -> tx.put(base + "large/" + i, value));
+          tx.add(base + "read", 1);
+          assertEquals(value, tx.get(base + "large/7"));
+          assertEquals(List.of(base + "read=3"), tx.scan("prefix", base, "start", base + "m"));
+        });
+    assertEquals("3", db.get(base + "read"));
+    assertEquals(20, java.scan(KeyRange.prefix(Key.utf8(base + "large/"))).count());
+  }
+
+  /// A client sends only the writes within a read's range, so it must order tuples as the gateway
+  /// does.
+  void ownWritesOfTuples() {
+    String uuid = "u:" + UUID.randomUUID();
+    List<String> parts =
+        List.of("s:", "s:é\0", "n:-7", "n:0", "n:300", "x:00ff", "b:false", "b:true", uuid);
+    db.transact(
+        tx -> {
+          parts.forEach(part -> tx.put(List.of("s:" + base, part), "v"));
+          for (int i = 0; i < parts.size(); i++) {
+            List<String> key = List.of("s:" + base, parts.get(i));
+            assertEquals("v", tx.get(key));
+            assertEquals(1, tx.call("count", "prefix", key).asInt());
+            assertEquals(i, tx.call("count", "start", List.of("s:" + base), "end", key).asInt());
+          }
+        });
   }
 
   void validation() {

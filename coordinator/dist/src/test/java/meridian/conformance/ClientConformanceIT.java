@@ -65,6 +65,8 @@ class ClientConformanceIT {
             CallChecks::tuples,
             CallChecks::pages,
             CallChecks::ownWrites,
+            CallChecks::ownWritesOfTuples,
+            CallChecks::largeTransaction,
             CallChecks::validation,
             CallChecks::watchesAndExpiry);
     Driver.each(

@@ -15,6 +15,8 @@ final class CallAdmission {
   /// The most operations that one pipeline runs at a time.
   static final int PIPELINE_DEPTH_MAX = 256;
 
+  private static final int STREAMED_COMMITS_MAX = 64;
+
   private record Series(Rpc rpc, boolean isOk) {}
 
   private final int limit;
@@ -23,6 +25,7 @@ final class CallAdmission {
   private final Semaphore waiting;
   private final Semaphore pipelines;
   private final Semaphore operations;
+  private final Semaphore streamedCommits = new Semaphore(STREAMED_COMMITS_MAX);
   private final Map<Series, Histogram> durations = new ConcurrentHashMap<>();
   private volatile boolean isServing = true;
 
@@ -47,15 +50,25 @@ final class CallAdmission {
   ///
   /// @param call reports whether the call succeeded, once it holds no more resources
   Future<Boolean> admit(Rpc rpc, Supplier<Future<Boolean>> call) {
+    return rpc.waits()
+        ? admit(rpc, waiting, waitingLimit, call)
+        : admit(rpc, rpc == Rpc.PIPELINE ? pipelines : calls, limit, call);
+  }
+
+  /// Like [#admit]. These have their own limit, since a slow sender occupies one for long.
+  Future<Boolean> admitStreamedCommit(Supplier<Future<Boolean>> call) {
+    return admit(Rpc.COMMIT, streamedCommits, STREAMED_COMMITS_MAX, call);
+  }
+
+  private Future<Boolean> admit(Rpc rpc, Semaphore slots, int slotCount, Supplier<Future<Boolean>> call) {
     if (!isServing) {
       throw CallFailure.shuttingDown();
     }
-    Semaphore slots = rpc.waits() ? waiting : rpc == Rpc.PIPELINE ? pipelines : calls;
     if (!slots.tryAcquire()) {
       throw new CallFailure(
           FailureReason.UNAVAILABLE,
           "the gateway is running "
-              + (rpc.waits() ? waitingLimit : limit)
+              + slotCount
               + " such calls, which is its limit: try again");
     }
     long startNanos = System.nanoTime();

@@ -49,6 +49,11 @@ record CallDispatcher(PortLoop loop, CallerConnectionPool callers, Caller caller
     return onThread(db -> service(db, allowance).await(decoder.get(), responder));
   }
 
+  /// Runs a call that reads its own request.
+  Future<Message> serve(CallMemoryBudget allowance, Function<KeyValueService, Message> call) {
+    return onThread(db -> call.apply(service(db, allowance)));
+  }
+
   private Future<Message> start(Lease lease, Message request, CallMemoryBudget allowance) {
     if (NonBlockingCallHandler.accepts(request)) {
       Database db = service(lease.databaseOn(loop.context()), allowance).session(request);

@@ -90,6 +90,12 @@ final class CallExecutor {
           .onFailure(failure -> refuse(request, failure));
       return;
     }
+    if (StreamedCommitCall.isRequested(rpc, request)) {
+      admission
+          .admitStreamedCommit(() -> runStreamedCommit(request, dispatcher))
+          .onFailure(failure -> refuse(request, failure));
+      return;
+    }
     var call = new Call(rpc, request, dispatcher);
     uploads
         .read(request, call.allowance)
@@ -111,6 +117,22 @@ final class CallExecutor {
     pipelines.add(pipeline);
     scheduleCheck();
     return ended.andThen(_ -> pipelines.remove(pipeline));
+  }
+
+  private Future<Boolean> runStreamedCommit(HttpServerRequest request, CallDispatcher dispatcher) {
+    var responder = new Responder(request, loop);
+    var lines = new RequestLines(loop, request);
+    var allowance = new CallMemoryBudget(budget);
+    return dispatcher
+        .serve(allowance, new StreamedCommitCall(lines, budget, cutOff)::execute)
+        .andThen(
+            _ -> {
+              allowance.close();
+              lines.discard();
+            })
+        .compose(responder::finish)
+        .map(true)
+        .recover(failure -> responder.fail(CallFailure.of(failure, true)).map(false));
   }
 
   /// A call that has one request.

@@ -131,7 +131,7 @@ record ConditionalCommit(
             required.stream().map(Requirement::key),
             Stream.concat(
                 locks.stream().map(LockFence::key), counters().filter(_ -> readsCounters)));
-    tx.readAhead(
+    readAhead(tx,
         Stream.concat(
                 unchanged.stream().flatMap(seen -> seen.prefetch().stream()), keys.map(Wanted::key))
             .toList());
@@ -158,6 +158,17 @@ record ConditionalCommit(
         tx.increment(key, delta);
       } else {
         mutation.applyTo(tx);
+      }
+    }
+  }
+
+  private static void readAhead(Transaction tx, List<Wanted> wanted) {
+    try {
+      tx.readAhead(wanted);
+    } catch (PermanentException refused) {
+      // Each range may still fit into an operation of its own.
+      if (!refused.isTransactionTooLarge() || !tx.growth().isPossible()) {
+        throw refused;
       }
     }
   }

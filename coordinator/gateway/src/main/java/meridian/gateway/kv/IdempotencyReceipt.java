@@ -89,6 +89,12 @@ record IdempotencyReceipt(
     return Optional.of(new IdempotencyReceipt(key, hash(request), firstEpoch, isFederated));
   }
 
+  /// Returns the receipt of a request that has further parts with this hash.
+  IdempotencyReceipt covering(ByteString parts) {
+    ByteString whole = new SequenceHasher().add(requestHash.concat(parts).toByteArray()).finish();
+    return new IdempotencyReceipt(key, whole, firstEpoch, isFederated);
+  }
+
   private static ByteString hash(Message request) {
     Message.Builder builder = request.toBuilder();
     INCIDENTAL.forEach(name -> builder.clearField(MessageFields.field(builder, name)));

@@ -1,5 +1,8 @@
 package meridian.gateway.kv;
 
+import meridian.model.Limits;
+import java.time.Duration;
+import meridian.txn.ReadBudget;
 import com.google.protobuf.Message;
 import dev.meridian.v1.AddRequest;
 import dev.meridian.v1.CallRequest;
@@ -78,6 +81,14 @@ record KeyValueService(Database connection, CallerCredentials claim, CallMemoryB
     };
   }
 
+  /// The timeout applies to each step, and [StreamedCommitCall] bounds the memory.
+  Message commit(StreamedCommit commit) {
+    Database db =
+        session(commit.head(), ReadBudget.UNLIMITED)
+            .withTimeout(Duration.ofMillis(Limits.TXN_MILLIS_MAX));
+    return new WriteCallHandler(db, claim.user().orElse("")).commit(commit);
+  }
+
   private static EmptyResponse perform(Database db, Runnable action) {
     action.run();
     return EmptyResponse.newBuilder().setSession(db.sessionToken()).build();
@@ -97,7 +108,11 @@ record KeyValueService(Database connection, CallerCredentials claim, CallMemoryB
 
   /// Returns a new session with the request's token and timeout. This does not block.
   Database session(Message request) {
-    Database db = connection.newSession(allowance).withReservedKeys();
+    return session(request, allowance);
+  }
+
+  private Database session(Message request, ReadBudget reads) {
+    Database db = connection.newSession(reads).withReservedKeys();
     MessageFields.text(request, "session").ifPresent(token -> resume(db, token));
     return MessageFields.text(request, "timeout")
         .map(text -> MessageFields.shortDuration("timeout", text, 1))

@@ -52,6 +52,25 @@ record WriteCallHandler(Database db, String user) {
     }
   }
 
+  Message commit(StreamedCommit commit) {
+    Optional<ParkedTurns> turns = HoldToken.of(commit.head(), db).map(HoldToken::turns);
+    Message response = WriteResponse.getDefaultInstance();
+    Function<Transaction, Message> work =
+        tx -> {
+          turns.ifPresent(own -> db.stateless().admit(tx, own));
+          commit.applyTo(tx);
+          return response;
+        };
+    try {
+      return IdempotencyReceipt.of(db, user, commit.head())
+          .map(receipt -> receipt.covering(commit.hash()).execute(db, response, work))
+          .orElseGet(() -> transact(work))
+          .complete(db);
+    } finally {
+      turns.ifPresent(db.stateless()::release);
+    }
+  }
+
   private Message apply(Message request, ConditionalCommit commit, Optional<ParkedTurns> turns) {
     try {
       return apply(request, commit, turns, false);

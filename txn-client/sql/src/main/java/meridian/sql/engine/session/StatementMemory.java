@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.engine.spill.TemporaryFiles;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import meridian.sql.engine.eval.Memory;
@@ -28,5 +29,10 @@ public final class StatementMemory {
 
   public static Supplier<Memory> standard() {
     return () -> new Memory(HELD_BYTES_MAX, BORROWED_BYTES_MAX, ROWS, FILES);
+  }
+
+  /// The temporary files of the process, which share one limit.
+  public static TemporaryFiles files() {
+    return FILES;
   }
 }
