@@ -96,6 +96,23 @@ class StagedTransactionTest {
   }
 
   @Test
+  void itsClaimsSayThatItHasLocks() {
+    List<Boolean> holdsTurns = new ArrayList<>();
+    client.editRequests(
+        request -> {
+          if (request instanceof ClientMessage.Read read) {
+            read.claim().ifPresent(claim -> holdsTurns.add(claim.holdsTurns()));
+          }
+          return request;
+        });
+    try (OpenTransaction tx = db.begin()) {
+      put(tx, "1", "a", "b", "c");
+      assertEquals(Optional.empty(), tx.getForUpdate(key("m")));
+    }
+    assertEquals(List.of(true), holdsTurns);
+  }
+
+  @Test
   void aPageFromBeforeItsHoldIsReadAgain() {
     List<ClientMessage.ReadDone> old = new ArrayList<>();
     client.editReplies(

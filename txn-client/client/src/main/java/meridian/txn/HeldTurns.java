@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -30,6 +31,7 @@ final class HeldTurns {
   private TxnId txn;
   private long deadlineMicros;
   private final long silenceMicrosMax;
+  private final BooleanSupplier hasStages;
   private final TreeSet<Key> held = new TreeSet<>();
 
   /// The held keys that were granted before any firm claim. A waiter may have taken them over.
@@ -60,7 +62,9 @@ final class HeldTurns {
 
   /// @param deadlineMicros the transaction's deadline, after which its turns are released
   /// @param silenceMicrosMax how long a claim waits without any report from the cluster
-  HeldTurns(Session session, TxnId txn, long deadlineMicros, long silenceMicrosMax) {
+  /// @param hasStages whether it has locks besides its turns (rule L59)
+  HeldTurns(Session session, TxnId txn, long deadlineMicros, long silenceMicrosMax, BooleanSupplier hasStages) {
+    this.hasStages = hasStages;
     this.session = session;
     this.timers = session.requests().timers();
     this.txn = txn.firstAttempt();
@@ -141,7 +145,7 @@ final class HeldTurns {
             step + 1,
             claimed,
             terms.withPatience(patienceMicros).onlyIfNear(isOptional),
-            !held.isEmpty()));
+            !held.isEmpty() || hasStages.getAsBoolean()));
   }
 
   /// Releases as few dispensable turns as are needed for a claim of `keys` to fit the limit, or

@@ -44,7 +44,7 @@ public record ParkedTurns(TxnId holder, int step, List<Key> keys) {
   }
 
   private HeldTurns in(Session session) {
-    var turns = new HeldTurns(session, holder, 0, 0);
+    var turns = new HeldTurns(session, holder, 0, 0, () -> false);
     turns.resume(this);
     return turns;
   }

@@ -93,6 +93,7 @@ final class TxnRetryLoop implements OperationHandle {
       Optional.empty();
 
   private Optional<HeldTurns> turns = Optional.empty();
+  private boolean wasLarge;
 
   /// The keys that the current attempt claims with its first read.
   private List<Key> retryKeys = List.of();
@@ -176,7 +177,7 @@ final class TxnRetryLoop implements OperationHandle {
 
   HeldTurns turns() {
     if (turns.isEmpty()) {
-      turns = Optional.of(new HeldTurns(session, txn, deadlineMicros, options.operationMicros()));
+      turns = Optional.of(new HeldTurns(session, txn, deadlineMicros, options.operationMicros(), () -> wasLarge));
     }
     return turns.get();
   }
@@ -246,6 +247,7 @@ final class TxnRetryLoop implements OperationHandle {
   /// Called when an attempt outgrows its buffer. A timeout for each operation is then all that
   /// remains of the transaction's, unless its caller has set the two separately.
   void onLarge(Attempt attempt) {
+    wasLarge = true;
     if (!options.hasLifetime()) {
       deadlineMicros = beganMicros + 1_000 * Limits.TXN_LIFETIME_MILLIS_MAX;
       turns.ifPresent(own -> own.extendTo(deadlineMicros));

@@ -60,6 +60,35 @@ class PlacedRowsTest {
   }
 
   @Test
+  void anExistingTableIsPlacedByAColumn() throws SQLException {
+    String place = "alter table u set (tablespace_column = 'home')";
+    each(
+        c,
+        "create table u(id int primary key, email text unique, home text not null, n int)",
+        "create index on u(n, email)",
+        "insert into u values (1, 'in Ghent', 'eu', 1), (2, 'in Ohio', 'us', 2), (3, '', 'moon', 3)");
+    assertEquals("42P16", state(c, place), "the primary key does not begin with the column");
+    each(c, "alter table u drop constraint u_pkey", "alter table u add primary key (home, id)");
+    assertEquals("42P16", state(c, place), "the addresses would stay in pg_default");
+    each(c, "alter table u drop constraint u_email_key");
+    assertEquals("23514", state(c, place));
+    each(c, "delete from u where id = 3", "create table v(home text, id int, foreign key (home, id) references u)");
+    each(c, "insert into v values ('eu', 1)", place);
+
+    assertEquals("", problems(c, "u"));
+    assertEquals(Set.of("eu"), store.holdersOf("in Ghent"));
+    assertEquals(Set.of("us"), store.holdersOf("in Ohio"));
+    assertEquals("23503", state(other, "delete from u where n = 1"));
+    assertEquals("23505", state(other, "insert into u values (2, '', 'us', 0)"));
+  }
+
+  @Test
+  void aPartitionedTableCannotBePlacedByAColumn() throws SQLException {
+    each(c, "create table u" + COLUMNS + " partition by hash (id)");
+    assertEquals("0A000", state(c, "alter table u set (tablespace_column = 'home')"));
+  }
+
+  @Test
   void statementsGiveTheResultsOfAnUnplacedTable() throws SQLException {
     each(c, "create table model" + COLUMNS, "create index on model(n)");
     fill("model");

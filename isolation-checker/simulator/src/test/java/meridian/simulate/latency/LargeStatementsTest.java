@@ -163,6 +163,14 @@ class LargeStatementsTest {
   }
 
   @Test
+  void aLoadDoesNotDelayTheSchemaChangesOfOtherTables() {
+    regions.run(HERE, TABLES);
+    regions.run(HERE, "begin", "insert into t select x from generate_series(151, 400) x");
+    regions.run(THERE, "create index on log(n)", "create table other(id int)");
+    assertEquals(List.of("400"), regions.run(HERE, "commit", "select count(*) from t").rows());
+  }
+
+  @Test
   void aLargeStatementWithForUpdateIsRefused() {
     regions.run(HERE, TABLES);
     assertEquals("54000", failure("update t set n = 0 where id in (select id from t for update)"));

@@ -131,6 +131,11 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
     if (in.is("SET", "TABLESPACE")) {
       throw PlacementParser.alone().at(in.offset());
     }
+    if (in.take("SET", "(", "TABLESPACE_COLUMN", "=")) {
+      var action = new TableAction.PlaceRows(in.next().value());
+      in.expect(")");
+      return action;
+    }
     String verb =
         in.takeAny(
             "ADD",

@@ -28,6 +28,9 @@ public sealed interface TableAction {
   record EnableTrigger(Optional<String> name, boolean isEnabled, boolean isAll)
       implements TableAction {}
 
+  /// `SET (tablespace_column = ...)`
+  record PlaceRows(String column) implements TableAction {}
+
   /// An action on the table's owner, storage or statistics, which has no effect.
   record Tune() implements TableAction {}
 

@@ -1,5 +1,6 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.syntax.TableAction.PlaceRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +118,7 @@ record Alterations(Draft draft) {
             case AddIdentity _ -> Pass.OTHER_CONSTRAINT;
             case SetIdentity _, TuneColumn _ -> Pass.REST;
           };
-      case Validate _, SetTiming _, EnableTrigger _, Tune _ -> Pass.REST;
+      case Validate _, SetTiming _, EnableTrigger _, PlaceRows _, Tune _ -> Pass.REST;
     };
   }
 
@@ -154,6 +155,7 @@ record Alterations(Draft draft) {
                   found ->
                       new Drops(draft)
                           .drop(List.of(new Part.Constraint(number, found.name())), cascades));
+      case PlaceRows(String column) -> new Placements(draft).placeRows(table, column);
       case Validate(String name) -> {
         ConstraintDefinition found = Lookup.constraint(table, name);
         if (found instanceof ConstraintDefinition.Unique) {

@@ -237,7 +237,7 @@ record Completion(Draft draft) {
   }
 
   /// Returns the definition for a new copy of the rows, which are stored by their primary key.
-  private static TableDefinition afresh(TableDefinition table) {
+  static TableDefinition afresh(TableDefinition table) {
     TableDefinition filled =
         Guards.without(table, Guards.names(table).toList()).mapIndexes(IndexDefinition::filled);
     return filled

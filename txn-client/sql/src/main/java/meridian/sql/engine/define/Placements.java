@@ -40,6 +40,30 @@ record Placements(Draft draft) {
     return placement;
   }
 
+  /// Copies each row of an existing table to the tablespace that a column names.
+  void placeRows(TableDefinition table, String column) {
+    if (!(table.placement() instanceof Placement.Copies copies)) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "the rows of %s are already placed by a column: copy them to a new table", table.name());
+    }
+    if (!copies.filling().isEmpty()) {
+      throw SqlState.OBJECT_IN_USE.error(
+          "%s is being moved: finish that first, by repeating its statement", table.name());
+    }
+    if (table.isTemporary() || table.isMaterializedView() || !table.deferrableKeys().isEmpty()) {
+      throw SqlError.unsupported(
+          "tablespace_column for a temporary table, a materialized view or a table with a deferrable key",
+          "copy the rows to a new table");
+    }
+    draft.placingColumn = Optional.of(column);
+    TableDefinition placed =
+        Completion.afresh(table).placed(new Tablespaces(draft.stored()).byColumn());
+    draft.put(placed);
+    checkTable(placed);
+    placed.indexes().forEach(index -> checkIndex(placed, index, Optional.empty()));
+    var _ = draft.copy(table.number());
+  }
+
   private Optional<String> defaultTablespace() {
     return draft.context.setting("default_tablespace").filter(name -> !name.isEmpty());
   }
