@@ -1,5 +1,7 @@
 package meridian.rights;
 
+import meridian.model.Isolation;
+import meridian.model.StageRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -224,5 +226,22 @@ class RightsCheckerTest {
               1, List.of(), Reading.Mode.LEADER, 1, Timestamp.ZERO, false, Optional.of(claim));
       assertEquals(key.startsWith("price"), RightsChecker.refusal(ADA, read).isPresent());
     }
+  }
+
+  @Test
+  void aStageNeedsTheRightsOfACommit() {
+    List<Observed> prices = List.of(new Observed(KeyRange.prefix(Key.utf8("price/")), 1));
+    assertEquals(Optional.empty(), staging(prices, put("cart/1")));
+    assertTrue(staging(prices, put("price/1")).isPresent());
+    assertTrue(staging(List.of(new Observed(KeyRange.ALL, 1)), put("cart/1")).isPresent());
+    List<KeyRange> keys = List.of(KeyRange.point(Key.utf8("price/1")));
+    assertTrue(RightsChecker.refusal(ADA, new ClientMessage.Locate(1, keys, true)).isPresent());
+    assertTrue(RightsChecker.refusal(ADA, new ClientMessage.Locate(1, keys, false)).isEmpty());
+  }
+
+  private static Optional<Complaint> staging(List<Observed> reads, Write write) {
+    var block =
+        new StageRequest.Append(1, TXN, Isolation.SERIALIZABLE, Timestamp.ZERO, reads, List.of(write));
+    return RightsChecker.refusal(ADA, new ClientMessage.ToStage(1, new ShardId(1), TXN, block, 1));
   }
 }
