@@ -61,7 +61,7 @@ class AsyncClient:
         password = password or os.environ.get("MERIDIAN_PASSWORD")
         if bool(user) != bool(password):
             raise ValueError("give both a user and a password, or neither")
-        headers = {"Content-Type": "application/json"}
+        headers: dict[str, str] = {}
         if user:
             headers["Authorization"] = "Basic " + b64encode(f"{user}:{password}".encode()).decode()
         addresses = gateways.split(",") if isinstance(gateways, str) else list(gateways)

@@ -69,8 +69,9 @@ class Gateway:
         lines: list[bytes] = body.pop("lines", [])
         content = json.dumps(body, ensure_ascii=False, separators=(",", ":")).encode()
         size = len(content) + sum(map(len, lines))
-        kind = "Content-Type: application/x-ndjson\r\n" if lines else ""
-        head = f"POST /v1/{call} HTTP/1.1\r\n{self._headers}{kind}Content-Length: {size}\r\n\r\n"
+        kind = "x-ndjson" if lines else "json"
+        framing = f"Content-Type: application/{kind}\r\nContent-Length: {size}\r\n"
+        head = f"POST /v1/{call} HTTP/1.1\r\n{self._headers}{framing}\r\n"
         connection = self._take_idle() or await self._connect(limits)
         exchange = Exchange(self, connection)
         try:

@@ -1,7 +1,5 @@
 package meridian.rights;
 
-import meridian.model.Isolation;
-import meridian.model.StageRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import meridian.model.ChangeFeed;
 import meridian.model.Complaint;
+import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;
@@ -20,6 +19,7 @@ import meridian.model.Lifetime;
 import meridian.model.Observed;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
+import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -241,7 +241,8 @@ class RightsCheckerTest {
 
   private static Optional<Complaint> staging(List<Observed> reads, Write write) {
     var block =
-        new StageRequest.Append(1, TXN, Isolation.SERIALIZABLE, Timestamp.ZERO, reads, List.of(write));
+        new StageRequest.Append(
+            1, TXN, Isolation.SERIALIZABLE, Timestamp.ZERO, reads, List.of(write));
     return RightsChecker.refusal(ADA, new ClientMessage.ToStage(1, new ShardId(1), TXN, block, 1));
   }
 }

@@ -1,6 +1,5 @@
 package meridian.conformance;
 
-import meridian.model.KeyRange;
 import static meridian.conformance.Driver.assertFails;
 import static meridian.conformance.Driver.texts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,6 +17,7 @@ import meridian.client.Database;
 import meridian.conformance.Driver.Failed;
 import meridian.conformance.Driver.Handle;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Value;
 import tools.jackson.databind.JsonNode;
 

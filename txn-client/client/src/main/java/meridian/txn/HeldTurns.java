@@ -1,6 +1,5 @@
 package meridian.txn;
 
-import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -63,7 +63,12 @@ final class HeldTurns {
   /// @param deadlineMicros the transaction's deadline, after which its turns are released
   /// @param silenceMicrosMax how long a claim waits without any report from the cluster
   /// @param hasStages whether it has locks besides its turns (rule L59)
-  HeldTurns(Session session, TxnId txn, long deadlineMicros, long silenceMicrosMax, BooleanSupplier hasStages) {
+  HeldTurns(
+      Session session,
+      TxnId txn,
+      long deadlineMicros,
+      long silenceMicrosMax,
+      BooleanSupplier hasStages) {
     this.hasStages = hasStages;
     this.session = session;
     this.timers = session.requests().timers();

@@ -177,7 +177,10 @@ final class TxnRetryLoop implements OperationHandle {
 
   HeldTurns turns() {
     if (turns.isEmpty()) {
-      turns = Optional.of(new HeldTurns(session, txn, deadlineMicros, options.operationMicros(), () -> wasLarge));
+      turns =
+          Optional.of(
+              new HeldTurns(
+                  session, txn, deadlineMicros, options.operationMicros(), () -> wasLarge));
     }
     return turns.get();
   }

@@ -72,7 +72,10 @@ class PlacedRowsTest {
     assertEquals("42P16", state(c, place), "the addresses would stay in pg_default");
     each(c, "alter table u drop constraint u_email_key");
     assertEquals("23514", state(c, place));
-    each(c, "delete from u where id = 3", "create table v(home text, id int, foreign key (home, id) references u)");
+    each(
+        c,
+        "delete from u where id = 3",
+        "create table v(home text, id int, foreign key (home, id) references u)");
     each(c, "insert into v values ('eu', 1)", place);
 
     assertEquals("", problems(c, "u"));

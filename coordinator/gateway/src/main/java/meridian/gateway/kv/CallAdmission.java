@@ -60,16 +60,15 @@ final class CallAdmission {
     return admit(Rpc.COMMIT, streamedCommits, STREAMED_COMMITS_MAX, call);
   }
 
-  private Future<Boolean> admit(Rpc rpc, Semaphore slots, int slotCount, Supplier<Future<Boolean>> call) {
+  private Future<Boolean> admit(
+      Rpc rpc, Semaphore slots, int slotCount, Supplier<Future<Boolean>> call) {
     if (!isServing) {
       throw CallFailure.shuttingDown();
     }
     if (!slots.tryAcquire()) {
       throw new CallFailure(
           FailureReason.UNAVAILABLE,
-          "the gateway is running "
-              + slotCount
-              + " such calls, which is its limit: try again");
+          "the gateway is running " + slotCount + " such calls, which is its limit: try again");
     }
     long startNanos = System.nanoTime();
     return PortLoop.catching(call)

@@ -131,7 +131,8 @@ record ConditionalCommit(
             required.stream().map(Requirement::key),
             Stream.concat(
                 locks.stream().map(LockFence::key), counters().filter(_ -> readsCounters)));
-    readAhead(tx,
+    readAhead(
+        tx,
         Stream.concat(
                 unchanged.stream().flatMap(seen -> seen.prefetch().stream()), keys.map(Wanted::key))
             .toList());

@@ -1,8 +1,5 @@
 package meridian.gateway.kv;
 
-import meridian.model.Limits;
-import java.time.Duration;
-import meridian.txn.ReadBudget;
 import com.google.protobuf.Message;
 import dev.meridian.v1.AddRequest;
 import dev.meridian.v1.CallRequest;
@@ -26,11 +23,14 @@ import dev.meridian.v1.RunRequest;
 import dev.meridian.v1.ScanRequest;
 import dev.meridian.v1.StatusResponse;
 import dev.meridian.v1.WatchRequest;
+import java.time.Duration;
 import meridian.client.Database;
 import meridian.client.PermanentException;
 import meridian.client.Tokens;
 import meridian.gateway.access.CallerCredentials;
+import meridian.model.Limits;
 import meridian.model.Timestamp;
+import meridian.txn.ReadBudget;
 
 /// Executes a parsed call with its caller's rights, in a separate session. Execution blocks.
 record KeyValueService(Database connection, CallerCredentials claim, CallMemoryBudget allowance) {

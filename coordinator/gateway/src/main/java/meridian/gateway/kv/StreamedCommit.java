@@ -2,12 +2,12 @@ package meridian.gateway.kv;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.meridian.v1.CommitRequest;
 import java.util.List;
 import java.util.stream.Gatherers;
 import meridian.client.Transaction;
 import meridian.sql.engine.spill.TemporaryFiles;
 import meridian.sql.syntax.SqlError;
-import dev.meridian.v1.CommitRequest;
 
 /// A commit of any size, whose request is a series of messages. The first is an ordinary request
 /// without writes. The others are *parts*, which add `unchanged` tokens and then `writes`.
@@ -72,7 +72,8 @@ final class StreamedCommit implements AutoCloseable {
       part.unchanged().stream()
           .gather(Gatherers.windowFixed(TOKENS_MAX))
           .forEach(
-              seen -> new ConditionalCommit(List.of(), seen, List.of(), List.of()).applyTo(tx, true));
+              seen ->
+                  new ConditionalCommit(List.of(), seen, List.of(), List.of()).applyTo(tx, true));
       new ConditionalCommit(List.of(), List.of(), List.of(), part.mutations()).applyTo(tx, true);
     }
   }

@@ -1,11 +1,11 @@
 package meridian.gateway.kv;
 
 import com.google.protobuf.Message;
+import dev.meridian.v1.CommitRequest;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import dev.meridian.v1.CommitRequest;
 import meridian.gateway.access.MessageBudget;
 import meridian.sql.engine.session.StatementMemory;
 
@@ -27,7 +27,8 @@ record StreamedCommitCall(RequestLines lines, MessageBudget budget, CutOffGuard 
   Message execute(KeyValueService service) {
     CommitRequest head =
         next(service.allowance())
-            .orElseThrow(() -> CallFailure.invalid("the body is empty: send one JSON object per line"));
+            .orElseThrow(
+                () -> CallFailure.invalid("the body is empty: send one JSON object per line"));
     cutOff.check(head);
     try (var commit = new StreamedCommit(head, StatementMemory.files())) {
       boolean hasMore = true;

@@ -38,7 +38,7 @@ class StreamedCommitTest extends TwoGateways {
     api.ok("put", "{'key': 'text', 'value': 'no number'}");
     String add = "{'writes': [{'add': {'key': 'text', 'delta': 1}}]}";
     for (String head : List.of("{}\n", "{'requestId': 'r2'}\n")) {
-      streaming(api).fails(412, "text", "commit", head + puts("b/") + add);
+      streaming(api).fails(412, "not a number", "commit", head + puts("b/") + add);
       assertEquals(0, count("b/"));
     }
     api.ok("put", "{'key': 'b/0', 'value': 'not locked'}");
@@ -102,7 +102,10 @@ class StreamedCommitTest extends TwoGateways {
 
   private static String puts(String prefix) {
     return IntStream.range(0, PUTS)
-        .mapToObj(i -> "{'writes': [{'put': {'key': '%s', 'value': '%s'}}]}\n".formatted(prefix + i, VALUE))
+        .mapToObj(
+            i ->
+                "{'writes': [{'put': {'key': '%s', 'value': '%s'}}]}\n"
+                    .formatted(prefix + i, VALUE))
         .collect(Collectors.joining());
   }
 

@@ -63,4 +63,24 @@ class DeferredForeignKeysTest {
     }
     assertEquals("E 23503, Z I", client.ask("commit"));
   }
+
+  /// The checks that pass are dropped on the way, to bound their memory.
+  @Test
+  void manyPassingChecksHideNoOrphan() throws Exception {
+    String many = "insert into c select 1 from generate_series(1, 10100)";
+    for (String script :
+        List.of(
+            "insert into c values (1), (2); " + many,
+            many + "; delete from p",
+            "insert into c values (1), (2); savepoint s; insert into p values (2); "
+                + many
+                + "; rollback to s")) {
+      assertTrue(client.ask("begin; " + script).endsWith("Z T"), script);
+      assertEquals("E 23503, Z I", client.ask("commit"), script);
+    }
+    assertTrue(
+        client
+            .ask("begin; insert into c values (2); " + many + "; insert into p values (2); commit")
+            .endsWith("C COMMIT, Z I"));
+  }
 }

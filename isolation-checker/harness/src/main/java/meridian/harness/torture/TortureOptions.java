@@ -323,9 +323,13 @@ final class TortureOptions {
     if (workloads.contains(RequestIdClient.NAME) && !hasGateways) {
       throw usageError("--workload: request-id needs --gateways");
     }
-    return workloads.isEmpty()
-        ? WORKLOADS.stream().filter(this::runsByDefault).toList()
-        : workloads.stream().distinct().toList();
+    if (workloads.isEmpty()) {
+      return WORKLOADS.stream().filter(this::runsByDefault).toList();
+    }
+    // The checker needs a history, which the self-checking workloads do not record.
+    Stream<String> recorded =
+        SelfCheckingClient.NAMES.containsAll(workloads) ? Stream.of("register") : Stream.empty();
+    return Stream.concat(workloads.stream().distinct(), recorded).toList();
   }
 
   private boolean runsByDefault(String workload) {

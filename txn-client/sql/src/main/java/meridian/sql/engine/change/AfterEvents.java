@@ -16,7 +16,6 @@ import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.change.EventQueue.Queued;
 import meridian.sql.engine.eval.Memory;
-import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.ForeignKey;
 import meridian.sql.engine.table.KeyDoubt;
 import meridian.sql.engine.table.KeyValueTable;
@@ -51,6 +50,9 @@ final class AfterEvents {
   record OfKey(KeyDoubt doubt) implements Item {}
 
   record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item {}
+
+  /// A check that waits for the commit.
+  record Deferred(ForeignKey.Doubt doubt) implements Item {}
 
   /// CASCADE, SET NULL or SET DEFAULT.
   ///
@@ -101,12 +103,7 @@ final class AfterEvents {
   }
 
   void addCheck(ForeignKey.Doubt doubt) {
-    DeferredChecks deferred = context.storage().deferred();
-    if (deferred.defers(doubt)) {
-      deferred.add(doubt);
-    } else {
-      add(new Check(doubt, false));
-    }
+    add(context.storage().deferred().defers(doubt) ? new Deferred(doubt) : new Check(doubt, false));
   }
 
   void addOfParent(ForeignKey.Doubt doubt, Optional<StoredRow> parent) {
@@ -172,6 +169,7 @@ final class AfterEvents {
       }
       case Check(var doubt, boolean restricts) ->
           doubt.key().check(doubt, restricts, context.storage(), context);
+      case Deferred(var doubt) -> context.storage().deferred().add(doubt, context);
       case OfKey(var doubt) -> context.storage().deferred().settle(doubt, context);
       case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import meridian.sql.engine.change.AfterEvents.Cascade;
 import meridian.sql.engine.change.AfterEvents.Check;
+import meridian.sql.engine.change.AfterEvents.Deferred;
 import meridian.sql.engine.change.AfterEvents.Item;
 import meridian.sql.engine.change.AfterEvents.OfKey;
 import meridian.sql.engine.change.AfterEvents.OfRow;
@@ -51,6 +52,8 @@ final class EventQueue {
                   row,
                   doubt.values().toArray(),
                   null);
+          case Deferred(var doubt) ->
+              stored(new Deferred(with(doubt, new Object[0])), row, doubt.values().toArray(), null);
           case Cascade(var doubt, var action, var parent) ->
               stored(
                   new Cascade(with(doubt, new Object[0]), action, null),
@@ -99,6 +102,7 @@ final class EventQueue {
       case OfKey(var doubt) -> withKey(doubt, requireNonNull(first));
       case Check(var doubt, boolean restricts) ->
           new Check(with(doubt, requireNonNull(first)), restricts);
+      case Deferred(var doubt) -> new Deferred(with(doubt, requireNonNull(first)));
       case Cascade(var doubt, var action, _) ->
           new Cascade(with(doubt, requireNonNull(first)), action, second);
     };

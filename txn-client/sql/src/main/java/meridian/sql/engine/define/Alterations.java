@@ -1,6 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.syntax.TableAction.PlaceRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +28,7 @@ import meridian.sql.syntax.TableAction.DropConstraint;
 import meridian.sql.syntax.TableAction.DropExpression;
 import meridian.sql.syntax.TableAction.DropIdentity;
 import meridian.sql.syntax.TableAction.EnableTrigger;
+import meridian.sql.syntax.TableAction.PlaceRows;
 import meridian.sql.syntax.TableAction.SetDefault;
 import meridian.sql.syntax.TableAction.SetIdentity;
 import meridian.sql.syntax.TableAction.SetNotNull;

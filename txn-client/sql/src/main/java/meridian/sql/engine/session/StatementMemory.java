@@ -1,10 +1,10 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.engine.spill.TemporaryFiles;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.spill.EncryptedFiles;
+import meridian.sql.engine.spill.TemporaryFiles;
 
 /// The memory and the temporary files that the statements of this process get.
 public final class StatementMemory {

@@ -2,6 +2,7 @@ package meridian.sql.engine.table;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +21,9 @@ public final class DeferredChecks {
   /// The effect of one SET CONSTRAINTS.
   private record Mode(Predicate<String> selects, boolean defers) {}
 
+  /// How many checks may wait before those that already pass are dropped.
+  private static final int PENDING_MIN = 10_000;
+
   private final List<Mode> modes = new ArrayList<>();
 
   /// Checking replaces the list, so that a savepoint can keep the old one.
@@ -28,6 +32,8 @@ public final class DeferredChecks {
   /// The deferred keys that were violated at the end of their statements. It is replaced like that
   /// list.
   private List<KeyDoubt> violated = new ArrayList<>();
+
+  private int pendingMax = PENDING_MIN;
 
   private LongPredicate isSuspended = _ -> false;
 
@@ -70,8 +76,28 @@ public final class DeferredChecks {
             .orElse(timing == ConstraintTiming.DEFERRED);
   }
 
-  public void add(ForeignKey.Doubt doubt) {
+  /// Defers a doubt. It must be called when an immediate one would be checked.
+  public void add(ForeignKey.Doubt doubt, StorageContext context) {
     pending.add(doubt);
+    if (pending.size() > pendingMax) {
+      dropPassing(context);
+    }
+  }
+
+  /// A check that passes now need not be repeated, because any later change that violates its key
+  /// raises a doubt of its own. One doubt of each kind stays, to keep its table from being altered.
+  private void dropPassing(StorageContext context) {
+    List<ForeignKey.Doubt> all = under(context.catalog());
+    var kinds = new HashSet<List<Object>>();
+    var kept = new ArrayList<>(ForeignKey.violated(all, context.storage(), context));
+    all.stream()
+        .filter(
+            doubt ->
+                kinds.add(
+                    List.of(doubt.changedTable(), doubt.key().definition(), doubt.isOfParent())))
+        .forEach(kept::add);
+    pending = kept;
+    pendingMax = Math.max(PENDING_MIN, 2 * kept.size());
   }
 
   /// Applies SET CONSTRAINTS. A call of [#check] must follow.

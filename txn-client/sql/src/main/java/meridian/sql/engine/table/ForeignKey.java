@@ -219,18 +219,37 @@ public final class ForeignKey {
   ///
   /// @param restricts whether another parent may not take over the children
   public void check(Doubt doubt, boolean restricts, Storage storage, Context context) {
-    List<List<Object>> key = List.of(doubt.values());
-    if (doubt.isOfParent()) {
-      if (children.exist(converted(key, parents, children, context), storage).contains(true)
-          && (restricts || !parents.exist(key, storage).contains(true))) {
-        throw new Violations(child.description(), context)
-            .stillReferenced(name(), parent.description(), parents.fields(), doubt.values());
-      }
-    } else if (!parents.exist(converted(key, children, parents, context), storage).contains(true)
-        && children.exist(key, storage).contains(true)) {
-      throw new Violations(child.description(), context)
-          .missingParent(name(), parent.description(), children.fields(), doubt.values());
+    if (isViolated(doubt, restricts, storage, context)) {
+      var violations = new Violations(child.description(), context);
+      throw doubt.isOfParent()
+          ? violations.stillReferenced(
+              name(), parent.description(), parents.fields(), doubt.values())
+          : violations.missingParent(
+              name(), parent.description(), children.fields(), doubt.values());
     }
+  }
+
+  private boolean isViolated(Doubt doubt, boolean restricts, Storage storage, Context context) {
+    List<List<Object>> key = List.of(doubt.values());
+    return doubt.isOfParent()
+        ? children.exist(converted(key, parents, children, context), storage).contains(true)
+            && (restricts || !parents.exist(key, storage).contains(true))
+        : !parents.exist(converted(key, children, parents, context), storage).contains(true)
+            && children.exist(key, storage).contains(true);
+  }
+
+  /// Returns the doubts whose keys are violated now.
+  static List<Doubt> violated(List<Doubt> doubts, Storage storage, Context context) {
+    var found = new ArrayList<Doubt>();
+    for (int from = 0; from < doubts.size(); from += Batches.SIZE) {
+      context.checkCanceled();
+      List<Doubt> batch = doubts.subList(from, Math.min(doubts.size(), from + Batches.SIZE));
+      readAhead(batch, storage, context);
+      batch.stream()
+          .filter(doubt -> doubt.key().isViolated(doubt, false, storage, context))
+          .forEach(found::add);
+    }
+    return found;
   }
 
   /// Checks keys that need no action, in batches.
