@@ -46,7 +46,7 @@ class Reader {
   i64 = () => this.integer(8, 2n ** 63n - 1n);
   flag = () => this.integer(1, 1) === 1n;
   bytes = (max = 8192) => this.hex(this.i32(max));
-  value = () => (this.flag() ? this.bytes(MIB) : null);
+  value = () => (this.flag() ? this.bytes(2 * MIB) : null);
   range = () => ({ start: this.bytes(), end: this.flag() ? this.bytes() : UNBOUNDED });
   list = (max, read) => Array.from({ length: this.i32(max) }, read);
   byServer = (size) => sortedMap(this.list(255, () => [this.i64(), this.hex(size)]));
@@ -208,7 +208,7 @@ function verifyChain(shard, { header: last, handovers }, kept) {
         set = handover?.next ?? set;
         records.add(hash);
       }
-      expect(header.records === records.root() && file.at - from <= 2 * MIB, "wrong records");
+      expect(header.records === records.root() && file.at - from <= 3 * MIB, "wrong records");
       expect(header.shard === shard && header.height === history.size && header.signers === set.hash, "wrong header");
       expect(header.closed >= previous.closed, "the closed timestamp decreases");
       expect(header.parent === previous.hash && header.history === history.root(), "does not continue the chain");

@@ -268,6 +268,11 @@ class FederationRulesTest {
       contains(
           "1048576 bytes",
           assertThrows(PermanentException.class, () -> third.batch(batch)).toString());
+      Value ofClusters = Value.wrap(new byte[1_500_000]);
+      contains(
+          "in a federation",
+          assertThrows(PermanentException.class, () -> third.put(Key.utf8("a"), ofClusters))
+              .toString());
       assertEquals(Optional.empty(), third.get(Key.utf8("a")));
     }
   }

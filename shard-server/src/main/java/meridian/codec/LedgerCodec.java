@@ -65,7 +65,7 @@ final class LedgerCodec {
   }
 
   private static ChainRecord.Row row(Decoder in) {
-    return new ChainRecord.Row(in.key(), in.timestamp(), in.optional(Decoder::value));
+    return new ChainRecord.Row(in.key(), in.timestamp(), in.optional(Decoder::storedValue));
   }
 
   static void message(Encoder out, LedgerMessage message) {

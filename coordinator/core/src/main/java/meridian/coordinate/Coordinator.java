@@ -40,6 +40,7 @@ import meridian.coordinate.routing.UnreachableShards;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Hlc;
+import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
@@ -442,6 +443,7 @@ public final class Coordinator implements Node {
         gate.refusal(client, request)
             .or(() -> refusalOfStages(request, client))
             .or(() -> refusalInFederation(request))
+            .or(() -> refusalOfLargeValue(request))
             .or(() -> unreachable.refusal(request, client));
     if (refusal.isPresent()) {
       Timestamp clock = hlc.peek(now.wallMicros());
@@ -541,6 +543,26 @@ public final class Coordinator implements Node {
             Complaint.invalid(
                 "expiring keys and range deletions are not supported in a federation: delete keys one by one"))
         : Optional.empty();
+  }
+
+  /// Refuses a value that a server of the previous release could not read.
+  private Optional<Complaint> refusalOfLargeValue(ClientMessage.Request request) {
+    if (!(request instanceof ClientMessage.Commit commit)
+        || (!isFederated && isInUse.test(Feature.VERSION_6))) {
+      return Optional.empty();
+    }
+    for (Write write : Write.unlessBlock(commit.writes())) {
+      if (write instanceof Write.Put put && put.value().size() > Limits.PORTABLE_VALUE_BYTES_MAX) {
+        return Optional.of(
+            Complaint.overLimit(
+                "the value has %d bytes, the limit is %d %s: cut it into several keys"
+                    .formatted(
+                        put.value().size(),
+                        Limits.PORTABLE_VALUE_BYTES_MAX,
+                        isFederated ? "in a federation" : "until `admin upgrade finish`")));
+      }
+    }
+    return Optional.empty();
   }
 
   private boolean admits(

@@ -37,7 +37,7 @@ public final class MapPages {
   private static final int UNPAGED_SHARDS_MAX = 400;
 
   /// Leaves room for a few splits with the longest keys.
-  private static final int UNPAGED_BYTES_MAX = Limits.VALUE_BYTES_MAX - 16 * 1024;
+  private static final int UNPAGED_BYTES_MAX = Limits.PORTABLE_VALUE_BYTES_MAX - 16 * 1024;
 
   private static final String HASHES = "pages";
 

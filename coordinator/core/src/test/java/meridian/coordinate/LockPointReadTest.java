@@ -376,7 +376,7 @@ class LockPointReadTest {
   void repeatedRangesDoNotOverfillTheAnswer() {
     KeyRange range = KeyRange.of(key("a"), key("k"));
     var done = answer(Collections.nCopies(20, range), "v".repeat(Limits.VALUE_BYTES_MAX));
-    assertEquals(8, values(done).size());
+    assertEquals(4, values(done).size());
     assertEquals(
         new ClientMessage.RangeResult(List.of(), Optional.of(range)), done.results().getLast());
   }

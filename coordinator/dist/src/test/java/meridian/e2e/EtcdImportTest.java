@@ -165,7 +165,7 @@ class EtcdImportTest {
     etcd.put("big", OVERSIZED);
     etcd.put(List.of("k".repeat(4097), "\377lease/x", "sql\25x", "sqlite"), "1", 0);
     assertExit(
-        65, start(), "big: the value has 1048577", "4097 bytes", "reserves", "4 of etcd's keys");
+        65, start(), "big: the value has 2097153", "4097 bytes", "reserves", "4 of etcd's keys");
     assertEquals(List.of(), db.scan(KeyRange.ALL).list());
     db.put(Key.utf8("ours"), Value.EMPTY);
     db.withReservedKeys().put(Key.utf8("sql\25table"), Value.utf8("kept"));

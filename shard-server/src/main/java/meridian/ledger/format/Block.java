@@ -9,7 +9,7 @@ import meridian.model.Value;
 /// @param encodedRecords exactly the bytes that are hashed
 public record Block(Header header, List<Value> encodedRecords) {
   public static final int RECORDS_MAX = 65_536;
-  public static final int BYTES_MAX = 2 * 1024 * 1024;
+  public static final int BYTES_MAX = 3 * 1024 * 1024;
 
   public Block {
     encodedRecords = List.copyOf(encodedRecords);

@@ -84,11 +84,11 @@ public sealed interface ChainRecord {
       case 1 -> new Committed(in.txn(), in.timestamp());
       case 2 -> new Aborted(in.txn());
       case 3 -> new Ran(in.txn(), in.timestamp(), in.flag());
-      case 4 -> new Read(in.key(), in.timestamp(), in.optional(Decoder::value));
-      case 5 -> new Written(in.key(), in.timestamp(), in.optional(Decoder::value));
+      case 4 -> new Read(in.key(), in.timestamp(), in.optional(Decoder::storedValue));
+      case 5 -> new Written(in.key(), in.timestamp(), in.optional(Decoder::storedValue));
       case 6 -> new Added(in.key(), in.timestamp(), in.i64());
       case 7 -> new RangeDeleted(in.range(), in.timestamp());
-      case 8 -> new Row(in.key(), in.timestamp(), in.optional(Decoder::value));
+      case 8 -> new Row(in.key(), in.timestamp(), in.optional(Decoder::storedValue));
       case 9 -> new BaseComplete(in.timestamp());
       case 10 -> new Owns(in.range(), in.timestamp());
       case 11 -> new SignersChanged(SignerHandover.read(in));

@@ -99,6 +99,11 @@ public final class Decoder {
     return Value.wrap(bytes(VALUE_BYTES_MAX));
   }
 
+  /// Reads the value of a key in an ordinary cluster, which may be larger than any other.
+  public Value storedValue() {
+    return Value.wrap(bytes(2 * VALUE_BYTES_MAX));
+  }
+
   public KeyRange range() {
     return new KeyRange(key(), optional(Decoder::key));
   }

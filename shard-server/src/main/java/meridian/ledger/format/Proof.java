@@ -16,7 +16,7 @@ public record Proof(
     Header header,
     List<Hash> historyPath,
     Head head) {
-  public static final int BYTES_MAX = 2 * 1024 * 1024;
+  public static final int BYTES_MAX = 3 * 1024 * 1024;
 
   /// The target size of a [#compact] proof, excluding its record.
   private static final int OVERHEAD_BYTES = 3 * 1024;

@@ -58,8 +58,8 @@ public final class LearnerCopy {
   /// Replaces a document of any size, at most once between flushes. Empty content deletes it.
   public void putDocument(String name, byte[] content) {
     int piece = 0;
-    for (int from = 0; from < content.length; from += Limits.VALUE_BYTES_MAX) {
-      int to = Math.min(content.length, from + Limits.VALUE_BYTES_MAX);
+    for (int from = 0; from < content.length; from += Limits.PORTABLE_VALUE_BYTES_MAX) {
+      int to = Math.min(content.length, from + Limits.PORTABLE_VALUE_BYTES_MAX);
       store.putMetadata(pieceName(name, piece++), Arrays.copyOfRange(content, from, to));
     }
     while (store.deleteMetadata(pieceName(name, piece))) {

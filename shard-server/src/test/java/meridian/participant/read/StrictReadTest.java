@@ -323,7 +323,7 @@ class StrictReadTest {
   /// fit, instead of waiting for them.
   @Test
   void aVoteThatReadsMoreThanGoesWithItSaysSo() {
-    String large = "v".repeat(meridian.model.Limits.VALUE_BYTES_MAX);
+    String large = "v".repeat(meridian.model.Limits.PORTABLE_VALUE_BYTES_MAX);
     List<meridian.model.Observed> reads = new java.util.ArrayList<>();
     for (String key : List.of("a", "b", "c", "d")) {
       fixture.written(key, large);

@@ -412,7 +412,7 @@ class NodeServerTest {
   }
 
   private static Message row(int mebibytes) {
-    var value = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    var value = Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]);
     var version = new Version(Probe.CLOCK, 1, Optional.of(value));
     var versions = Collections.nCopies(mebibytes, version);
     return new StateMessage.SnapshotChunk(

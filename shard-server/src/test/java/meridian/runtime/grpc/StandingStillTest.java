@@ -50,7 +50,7 @@ class StandingStillTest {
   private static final NodeId GREEDY = new NodeId(1L << 41);
   private static final int MEBIBYTE = 1024 * 1024;
   private static final Row ROW =
-      new Row(Key.utf8("k"), Value.wrap(new byte[Limits.VALUE_BYTES_MAX]), Probe.CLOCK);
+      new Row(Key.utf8("k"), Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]), Probe.CLOCK);
 
   /// Enough large replies to overflow the socket buffers of a client that does not read.
   private static final int ANSWERS = 24;
@@ -252,7 +252,7 @@ class StandingStillTest {
   }
 
   private static Message row(int mebibytes) {
-    var value = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    var value = Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]);
     var version = new Version(Probe.CLOCK, 1, Optional.of(value));
     var versions = Collections.nCopies(mebibytes, version);
     return new StateMessage.SnapshotChunk(

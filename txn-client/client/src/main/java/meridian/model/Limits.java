@@ -9,7 +9,11 @@ public final class Limits {
   public static final int KEY_BYTES_MAX = 4 * 1024;
 
   /// The maximum size of a value, in bytes.
-  public static final int VALUE_BYTES_MAX = 1024 * 1024;
+  public static final int VALUE_BYTES_MAX = 2 * 1024 * 1024;
+
+  /// The maximum size of a value that release 0.5.0 can read, in bytes. It applies until an upgrade
+  /// is finished, in federations, and to the values that programs concatenate.
+  public static final int PORTABLE_VALUE_BYTES_MAX = 1024 * 1024;
 
   /// The maximum total size of the keys and values that one commit writes, in bytes. A larger
   /// transaction needs stages.

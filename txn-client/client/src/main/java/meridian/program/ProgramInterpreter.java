@@ -233,8 +233,8 @@ final class ProgramInterpreter {
   private Optional<Value> join(Optional<Value> left, Optional<Value> right) throws ProgramAbort {
     byte[] first = left.map(Value::unsafeBytes).orElse(new byte[0]);
     byte[] second = right.map(Value::unsafeBytes).orElse(new byte[0]);
-    if (first.length + second.length > Limits.VALUE_BYTES_MAX) {
-      throw new ProgramAbort("it joins more than " + Limits.VALUE_BYTES_MAX + " bytes");
+    if (first.length + second.length > Limits.PORTABLE_VALUE_BYTES_MAX) {
+      throw new ProgramAbort("it joins more than " + Limits.PORTABLE_VALUE_BYTES_MAX + " bytes");
     }
     work(first.length + second.length);
     byte[] both = java.util.Arrays.copyOf(first, first.length + second.length);

@@ -476,7 +476,7 @@ class DatabaseTest {
 
   @Test
   void readsMoreInPagesThanATransactionMayRead() {
-    Value large = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    Value large = Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]);
     for (int i = 0; i < 70; i++) {
       db.put(Key.tuple(i), large);
     }

@@ -215,7 +215,7 @@ class ProgramTest {
   /// Q12: a batch's writes are limited, since each replica must hold them in memory.
   @Test
   void aProgramForWhichThereIsNoRoomInItsBatchDoesNothingAndStrays() {
-    Value large = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    Value large = Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]);
     ProgramCall[] copies = new ProgramCall[17];
     for (int i = 0; i < copies.length; i++) {
       // The last program writes very little, and the first two write the same key.

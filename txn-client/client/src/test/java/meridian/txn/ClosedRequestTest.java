@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// One request may end another while the session sends all of them again (rule C14).
 class ClosedRequestTest {
   private static final long SECOND = 1_000_000;
-  private static final Value LARGEST = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+  private static final Value LARGEST = Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]);
 
   private final Timers timers = new Timers();
   private final List<SessionOutput> outputs = new ArrayList<>();

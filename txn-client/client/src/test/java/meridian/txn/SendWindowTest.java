@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests that large requests are queued in the client, and are not resent needlessly.
 class SendWindowTest extends SessionFixture {
-  private static final Value LARGEST = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+  private static final Value LARGEST = Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]);
   private static final int AT_ONCE = 2;
 
   @BeforeEach

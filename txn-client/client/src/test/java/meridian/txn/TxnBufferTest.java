@@ -272,7 +272,7 @@ class TxnBufferTest {
     buffer.put(longest, ONE);
     assertComplaint("4097 bytes, the limit is 4096", () -> buffer.put(tooLong, ONE));
     assertComplaint("4097 bytes, the limit is 4096", () -> buffer.missing(tooLong));
-    assertComplaint("1048577 bytes, the limit is 1048576", () -> buffer.put(A, tooLarge));
+    assertComplaint("2097153 bytes, the limit is 2097152", () -> buffer.put(A, tooLarge));
     assertComplaint("the key is empty", () -> buffer.delete(Key.EMPTY));
     assertComplaint("ends before it starts", () -> buffer.scan(KeyRange.of(C, A), 0, false));
     assertComplaint("the limit is -1", () -> buffer.scan(KeyRange.ALL, -1, false));
@@ -280,7 +280,7 @@ class TxnBufferTest {
 
   @Test
   void refusesToGrowBeyondWhatACommitMayBe() {
-    Value large = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    Value large = Value.wrap(new byte[Limits.VALUE_BYTES_MAX / 2]);
     for (int i = 0; i < 9; i++) {
       buffer.put(Key.utf8("k" + i), large);
     }
@@ -292,7 +292,7 @@ class TxnBufferTest {
           buffer.put(Key.utf8("k9"), large);
         });
     assertEquals(9, buffer.writes().size());
-    assertTrue(buffer.approximateSizeBytes() > 9L * Limits.VALUE_BYTES_MAX);
+    assertTrue(buffer.approximateSizeBytes() > 9L * large.size());
   }
 
   @Test

@@ -56,7 +56,7 @@ public final class KeyHistory implements AutoCloseable {
           in.optional(Decoder::txn),
           in.list(Integer.MAX_VALUE, _ -> in.value().toUtf8()),
           in.value().toUtf8(),
-          in.optional(Decoder::value));
+          in.optional(Decoder::storedValue));
     }
 
     private void write(Encoder out) {

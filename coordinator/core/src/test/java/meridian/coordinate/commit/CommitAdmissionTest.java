@@ -28,6 +28,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
 
@@ -159,6 +160,13 @@ class CommitAdmissionTest {
   }
 
   @Test
+  void aValueThatThePreviousReleaseCannotReadWaitsForTheUpgrade() {
+    fixture.unused.add(Feature.VERSION_6);
+    fixture.commit(writes(1, 1024 * 1024 + 1));
+    refusedWithoutEffect(ClientMessage.Code.INVALID_ARGUMENT);
+  }
+
+  @Test
   void aTransactionBeyondALimitIsRefusedAndChangesNothing() {
     List<Write[]> bad =
         List.of(
@@ -166,7 +174,7 @@ class CommitAdmissionTest {
             new Write[] {put("b"), put("a")},
             new Write[] {put("a"), put("a")},
             new Write[] {put("k".repeat(4_097))},
-            new Write[] {new Write.Put(key("a"), Value.wrap(new byte[1024 * 1024 + 1]))},
+            new Write[] {new Write.Put(key("a"), Value.wrap(new byte[2 * 1024 * 1024 + 1]))},
             writes(11, 1024 * 1024),
             writes(100_001, 1));
     for (Write[] writes : bad) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the queueing of large commits. A shard can hold only one transaction of maximum size, so
 /// sending several, or resending one that is still in transit, would stall them all.
 class LargeCommitQueueTest {
-  private static final Value LARGEST = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+  private static final Value LARGEST = Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]);
   private final CoordinatorFixture fixture = new CoordinatorFixture();
 
   private static Write[] large(String prefix) {

@@ -79,7 +79,7 @@ class ReadReplyLimitsTest {
   /// Each range crosses three shards, so the ninth page is the last one of the third range.
   @Test
   void aRangeThatIsCutNamesTheKeysThatAreLeft() {
-    Value large = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    Value large = Value.wrap(new byte[1 << 20]);
     for (boolean reverse : List.of(false, true)) {
       ask(3, KeyRange.of(key("a"), key("z")), reverse);
       ClientMessage.RangeResult cut = answer(3, 1, large).results().getLast();

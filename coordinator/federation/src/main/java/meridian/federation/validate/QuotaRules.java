@@ -130,7 +130,7 @@ public record QuotaRules(
                 held ->
                     Math.min(
                         Limits.BATCH_BYTES_MAX,
-                        (long) held.writes().size() * Limits.VALUE_BYTES_MAX))
+                        (long) held.writes().size() * Limits.PORTABLE_VALUE_BYTES_MAX))
             .sum();
     return possible <= left
         ? Optional.empty()

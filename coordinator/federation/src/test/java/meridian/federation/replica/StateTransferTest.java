@@ -609,7 +609,7 @@ class StateTransferTest {
   void aRepairQuerySkipsABoundedNumberOfBytes() {
     var query = new Query.OneVersion(A, Timestamp.MAX, net.replica(1, S1).state().slot());
     for (int written = 1; written <= 2; written++) {
-      write(new Write.Put(A, Value.wrap(new byte[Limits.VALUE_BYTES_MAX])));
+      write(new Write.Put(A, Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX])));
       net.delivered.clear();
       net.send(new Packet(4, 1, new ReplicaMessage.FetchState(S1, query, false)));
       net.run(100);

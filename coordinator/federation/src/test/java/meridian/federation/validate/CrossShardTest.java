@@ -176,7 +176,7 @@ class CrossShardTest {
 
   @Test
   void eachMemberHasItsOwnShareOfUndecidedParts() {
-    Value large = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    Value large = Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]);
     List<Write> writes =
         Stream.of("a1", "a2", "a3").<Write>map(key -> new Write.Put(Key.utf8(key), large)).toList();
     one.vote(part(txn, S1, BOTH, List.of(), writes));

@@ -140,10 +140,10 @@ class FaultyMemberTest {
     Block block =
         one.build(
             signed(local(one.id(4), List.of(), new Write.Computed(A)).running(programs(call, 1))));
-    assertTrue(one.leader.computedBytes() >= Limits.VALUE_BYTES_MAX);
+    assertTrue(one.leader.computedBytes() >= Limits.PORTABLE_VALUE_BYTES_MAX);
     assertTrue(
         one.leader.apply(one.leader.applied().head().append(block), _ -> {}).computedBytes()
-            >= Limits.VALUE_BYTES_MAX);
+            >= Limits.PORTABLE_VALUE_BYTES_MAX);
     assertEquals(0, one.leader.computedBytes());
   }
 

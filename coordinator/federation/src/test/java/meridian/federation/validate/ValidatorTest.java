@@ -114,7 +114,7 @@ class ValidatorTest {
         local(
             chain.id(1),
             List.of(),
-            new Write.Put(A, Value.wrap(new byte[Limits.VALUE_BYTES_MAX]))));
+            new Write.Put(A, Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]))));
     TxnPart greedy =
         local(chain.id(2), Collections.nCopies(200, new Observed(KeyRange.prefix(A), 1)));
     chain.assertRejected(signed(greedy), signed(increment(chain.id(1), "a1")));

@@ -48,7 +48,7 @@ final class CallMemoryBudget implements ReadBudget, AutoCloseable {
   /// for a second reply of the same size. Without this margin, concurrent reads could all start,
   /// exhaust the budget when half done, and all fail.
   private long headroom(long bytes) {
-    boolean startsLargeRead = rowBytes == 0 && bytes > Limits.VALUE_BYTES_MAX;
+    boolean startsLargeRead = rowBytes == 0 && bytes > Limits.PORTABLE_VALUE_BYTES_MAX;
     return startsLargeRead ? Math.clamp(limitBytes - chargedBytes - bytes, 0, bytes) : 0;
   }
 

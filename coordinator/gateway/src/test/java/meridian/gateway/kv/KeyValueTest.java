@@ -159,7 +159,7 @@ class KeyValueTest {
     for (int i = 0; i < 4; i++) {
       api.ok(
           "put",
-          "{'key': 'large/" + i + "', 'value': '" + "x".repeat(Limits.VALUE_BYTES_MAX) + "'}");
+          "{'key': 'large/" + i + "', 'value': '" + "x".repeat(1 << 20) + "'}");
     }
     JsonObject first = api.ok("scan", "{'prefix': 'large/'}");
     assertEquals(List.of("large/0", "large/1", "large/2"), column(first, "key"));
@@ -174,6 +174,9 @@ class KeyValueTest {
         "limit",
         "put",
         "{'key': 'k', 'value': '" + "x".repeat(Limits.VALUE_BYTES_MAX + 1) + "'}");
+    String largest = "x".repeat(Limits.VALUE_BYTES_MAX);
+    api.ok("put", "{'key': 'largest', 'value': '" + largest + "'}");
+    assertEquals(List.of(largest), column(api.ok("scan", "{'prefix': 'largest'}"), "value"));
   }
 
   @Test

@@ -10,6 +10,7 @@ import meridian.backup.BackupException;
 import meridian.backup.TextInput;
 import meridian.backup.text.RowParser.Parsed;
 import meridian.exit.ExitCode;
+import meridian.model.Limits;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.exc.UnexpectedEndOfInputException;
@@ -24,7 +25,7 @@ final class JsonLines {
 
   /// The maximum length of a line. It exceeds the largest row, even with every byte written as a
   /// six-character escape.
-  private static final int LINE_CHARS_MAX = 8 * 1024 * 1024;
+  private static final int LINE_CHARS_MAX = 8 * Limits.VALUE_BYTES_MAX;
 
   /// Concatenated files have one at the start of each part.
   private static final char BYTE_ORDER_MARK = '\uFEFF';
