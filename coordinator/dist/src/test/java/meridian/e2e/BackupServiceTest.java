@@ -433,7 +433,7 @@ class BackupServiceTest {
     try (var service = service("1d", "7d")) {
       service.awaitMatch("(verified)");
     }
-    Files.writeString(Path.of(location, "full-000001", "000001.gz"), "damaged");
+    Files.writeString(Path.of(location, "full-000001", "000001.zst"), "damaged");
     try (var service = service("1d", "7d")) {
       service.awaitMatch("(verified \\S+full-000002)");
       Look.await(

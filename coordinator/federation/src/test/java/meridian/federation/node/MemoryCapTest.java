@@ -176,7 +176,9 @@ class MemoryCapTest {
             TIME,
             new Inputs(
                 new TreeMap<>(
-                    Map.of(key(1, 0), Optional.of(Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]))))));
+                    Map.of(
+                        key(1, 0),
+                        Optional.of(Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]))))));
     for (ShardId shard : LED) {
       List<ProvenReceipt> receipts =
           IntStream.range(0, 4)
@@ -272,7 +274,8 @@ class MemoryCapTest {
                 .toList(),
             List.of(
                 new Write.Put(
-                    key(shard.number(), 0), Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]))));
+                    key(shard.number(), 0),
+                    Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]))));
     return SignedRequest.sign(
             List.of(new Request.Vote(part)), committee(shard), FAULTY, TestFederation.signer(4))
         .getFirst();

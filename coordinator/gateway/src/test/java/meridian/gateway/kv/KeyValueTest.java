@@ -157,9 +157,7 @@ class KeyValueTest {
   @Test
   void largeResultsArePagedOrRefused() {
     for (int i = 0; i < 4; i++) {
-      api.ok(
-          "put",
-          "{'key': 'large/" + i + "', 'value': '" + "x".repeat(1 << 20) + "'}");
+      api.ok("put", "{'key': 'large/" + i + "', 'value': '" + "x".repeat(1 << 20) + "'}");
     }
     JsonObject first = api.ok("scan", "{'prefix': 'large/'}");
     assertEquals(List.of("large/0", "large/1", "large/2"), column(first, "key"));

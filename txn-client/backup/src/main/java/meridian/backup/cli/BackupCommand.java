@@ -133,10 +133,10 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--codec",
       paramLabel = "gzip|zstd",
       description =
-          "The compression method (default: ${DEFAULT-VALUE}). zstd takes about half the"
-              + " CPU time.",
-      defaultValue = "gzip")
-  private CompressionCodec codec = CompressionCodec.gzip;
+          "The compression method (default: ${DEFAULT-VALUE}). gzip takes more CPU time, but"
+              + " needs no native library.",
+      defaultValue = "zstd")
+  private CompressionCodec codec = CompressionCodec.zstd;
 
   @Option(
       names = "--compression",
