@@ -17,7 +17,11 @@ import meridian.storage.Version;
 /// One scan over the versions in memory and those on disk. Its work is in proportion to the keys
 /// that it visits: it reads a little ahead on disk, and only the versions that it shows.
 final class MergedScan {
-  private static final int KEYS_PER_READ = 64;
+  private static final int FIRST_READ_KEYS = 16;
+
+  /// Each read searches all runs again, so the reads of a long scan grow to this size.
+  private static final int KEYS_PER_READ_MAX = 2_048;
+
   private static final long BYTES_PER_READ = 256 * 1024;
 
   /// Keys in the order of the scan, each with versions, the newest first.
@@ -61,6 +65,7 @@ final class MergedScan {
 
   private final class OnDisk extends Source {
     private KeyRange unread;
+    private int keysPerRead = FIRST_READ_KEYS;
     private Iterator<SnapshotRow> rows = Collections.emptyIterator();
 
     OnDisk(KeyRange range) {
@@ -70,7 +75,8 @@ final class MergedScan {
     @Override
     Optional<Map.Entry<Key, List<Version>>> read() {
       if (!rows.hasNext() && !unread.isEmpty()) {
-        StateChunk page = flushed.page(shard, unread, reverse, at, KEYS_PER_READ, BYTES_PER_READ);
+        StateChunk page = flushed.page(shard, unread, reverse, at, keysPerRead, BYTES_PER_READ);
+        keysPerRead = Math.min(2 * keysPerRead, KEYS_PER_READ_MAX);
         rows = page.rows().iterator();
         unread = page.isLast() ? KeyRange.NONE : beyond(page.rows().getLast().key());
       }

@@ -52,6 +52,9 @@ class StagedTransactionTest {
       assertEquals(expected, contents(tx));
       assertEquals(9, tx.scan(LETTERS).count());
       assertEquals(
+          tx.scan(LETTERS).stream().map(row -> row.version().isPresent()).toList(),
+          tx.scan(LETTERS).keysOnly().stream().map(row -> row.version().isPresent()).toList());
+      assertEquals(
           key("v"),
           tx.scan(KeyRange.of(key("a"), key("x"))).reverse().limit(1).list().getFirst().key());
       assertEquals(Optional.empty(), tx.getEntry(key("a")).orElseThrow().version());

@@ -1,6 +1,9 @@
 package meridian.storage.tables;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import meridian.model.Key;
 import meridian.model.Timestamp;
@@ -21,8 +24,11 @@ public final class Block {
   private static final int SLOT_AT = TS_AT + Long.BYTES;
   private static final int KIND_AT = SLOT_AT + Long.BYTES;
 
+  private static final VarHandle CHAR = viewOf(char[].class);
+  private static final VarHandle INT = viewOf(int[].class);
+  private static final VarHandle LONG = viewOf(long[].class);
+
   private final byte[] bytes;
-  private final ByteBuffer numbers;
   private final int size;
   private final int prefixAt;
   private final int prefixLength;
@@ -33,9 +39,8 @@ public final class Block {
   Block(byte[] bytes) {
     require(bytes.length >= HEADER_BYTES);
     this.bytes = bytes;
-    this.numbers = ByteBuffer.wrap(bytes);
-    this.size = numbers.getInt(0);
-    this.prefixLength = numbers.getInt(Integer.BYTES);
+    this.size = (int) INT.get(bytes, 0);
+    this.prefixLength = (int) INT.get(bytes, Integer.BYTES);
     require(size > 0 && size <= bytes.length / ROW_HEADER_BYTES && prefixLength >= 0);
     this.prefixAt = HEADER_BYTES + (size + 1) * Integer.BYTES;
     require(prefixLength < RowPosition.END.key().size());
@@ -45,6 +50,10 @@ public final class Block {
       require(suffixEnd(row) <= start(row + 1) && ts(row) >= 0 && slot(row) >= 0);
       require(row == 0 || follows(row));
     }
+  }
+
+  private static VarHandle viewOf(Class<?> array) {
+    return MethodHandles.byteArrayViewVarHandle(array, ByteOrder.BIG_ENDIAN);
   }
 
   private static void require(boolean holds) {
@@ -74,21 +83,28 @@ public final class Block {
   }
 
   Row row(int row) {
-    int at = suffixEnd(row);
+    int start = start(row);
+    int at = suffixEndAt(start);
     return new Row(
-        key(row), ts(row), slot(row), bytes[start(row) + KIND_AT], bytes, at, start(row + 1) - at);
+        keyAt(start),
+        (long) LONG.get(bytes, start + TS_AT),
+        (long) LONG.get(bytes, start + SLOT_AT),
+        bytes[start + KIND_AT],
+        bytes,
+        at,
+        start(row + 1) - at);
   }
 
   RowPosition position(int row) {
-    return new RowPosition(key(row), new Timestamp(ts(row)));
+    return new RowPosition(keyAt(start(row)), new Timestamp(ts(row)));
   }
 
   long slot(int row) {
-    return numbers.getLong(start(row) + SLOT_AT);
+    return (long) LONG.get(bytes, start(row) + SLOT_AT);
   }
 
   ByteBuffer payload(int row) {
-    return numbers.slice(suffixEnd(row), start(row + 1) - suffixEnd(row));
+    return ByteBuffer.wrap(bytes).slice(suffixEnd(row), start(row + 1) - suffixEnd(row));
   }
 
   /// Returns the number of rows before a position, optionally including a row at that position.
@@ -119,20 +135,20 @@ public final class Block {
     return low;
   }
 
-  private Key key(int row) {
-    int suffixLength = suffixEnd(row) - suffixStart(row);
+  private Key keyAt(int start) {
+    int suffixLength = (char) CHAR.get(bytes, start);
     byte[] key = new byte[prefixLength + suffixLength];
     System.arraycopy(bytes, prefixAt, key, 0, prefixLength);
-    System.arraycopy(bytes, suffixStart(row), key, prefixLength, suffixLength);
+    System.arraycopy(bytes, start + ROW_HEADER_BYTES, key, prefixLength, suffixLength);
     return Key.wrap(key);
   }
 
   private long ts(int row) {
-    return numbers.getLong(start(row) + TS_AT);
+    return (long) LONG.get(bytes, start(row) + TS_AT);
   }
 
   private int start(int row) {
-    return numbers.getInt(HEADER_BYTES + row * Integer.BYTES);
+    return (int) INT.get(bytes, HEADER_BYTES + row * Integer.BYTES);
   }
 
   private int suffixStart(int row) {
@@ -140,6 +156,10 @@ public final class Block {
   }
 
   private int suffixEnd(int row) {
-    return suffixStart(row) + numbers.getChar(start(row));
+    return suffixEndAt(start(row));
+  }
+
+  private int suffixEndAt(int start) {
+    return start + ROW_HEADER_BYTES + (char) CHAR.get(bytes, start);
   }
 }

@@ -143,7 +143,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   }
 
   private Reading.Row rowOf(Entry entry) {
-    Timestamp version = entry.version().orElse(Timestamp.ZERO);
+    Timestamp version = entry.version().orElse(Reading.Row.UNCOMMITTED);
     Lifetime lifetime = attempt.buffer().lifetime(entry.key());
     return new Reading.Row(entry.key(), entry.value(), version, lifetime);
   }

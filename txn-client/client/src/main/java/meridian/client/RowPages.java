@@ -6,7 +6,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.model.Limits;
 import meridian.model.Loops;
-import meridian.model.Timestamp;
 import meridian.txn.Entry;
 import meridian.txn.Reading;
 import meridian.txn.Stretch;
@@ -28,7 +27,7 @@ final class RowPages<T> implements Supplier<List<T>> {
   }
 
   static Entry entryOf(Reading.Row row) {
-    boolean isOwn = row.version().equals(Timestamp.ZERO);
+    boolean isOwn = row.version().equals(Reading.Row.UNCOMMITTED);
     return new Entry(row.key(), row.value(), isOwn ? Optional.empty() : Optional.of(row.version()));
   }
 

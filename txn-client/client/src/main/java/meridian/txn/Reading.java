@@ -84,8 +84,8 @@ public final class Reading {
 
   /// A key with its value, commit timestamp and lifetime.
   public record Row(Key key, Value value, Timestamp version, Lifetime lifetime) {
-    /// The version of a row that comes from the transaction's own stage.
-    static final Timestamp UNCOMMITTED = Timestamp.MAX;
+    /// The version of a row that comes from the transaction's own writes.
+    public static final Timestamp UNCOMMITTED = Timestamp.MAX;
 
     public Row(Key key, Value value, Timestamp version) {
       this(key, value, version, Lifetime.none());

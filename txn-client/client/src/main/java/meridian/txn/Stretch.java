@@ -7,7 +7,7 @@ import meridian.model.KeyRange;
 /// What one request has found at the start of a range, or at its end in reverse. It may have found
 /// nothing although later keys exist.
 ///
-/// @param rows the rows in scan order. A key that the transaction has written has the version zero,
+/// @param rows the rows in scan order. A key that the transaction has written has the version `UNCOMMITTED`,
 ///   and [Projection.Prefixes] replaces keys by their prefixes
 /// @param tally the result of a count, which has no `rows`
 /// @param sizes the result of a request for sizes, which has no `rows`

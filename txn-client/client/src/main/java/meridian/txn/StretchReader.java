@@ -12,7 +12,6 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Observed;
-import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.txn.Projection.Plain;
@@ -149,7 +148,7 @@ final class StretchReader {
           if (write instanceof Write.Delete) {
             rows.remove(key);
           } else {
-            rows.put(key, new Row(key, Value.EMPTY, Timestamp.ZERO));
+            rows.put(key, new Row(key, Value.EMPTY, Row.UNCOMMITTED));
           }
         });
     return List.copyOf(inScanOrder(rows).values());
