@@ -40,7 +40,6 @@ import meridian.coordinate.routing.UnreachableShards;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Hlc;
-import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
@@ -547,22 +546,10 @@ public final class Coordinator implements Node {
 
   /// Refuses a value that a server of the previous release could not read.
   private Optional<Complaint> refusalOfLargeValue(ClientMessage.Request request) {
-    if (!(request instanceof ClientMessage.Commit commit)
-        || (!isFederated && isInUse.test(Feature.VERSION_6))) {
-      return Optional.empty();
-    }
-    for (Write write : Write.unlessBlock(commit.writes())) {
-      if (write instanceof Write.Put put && put.value().size() > Limits.PORTABLE_VALUE_BYTES_MAX) {
-        return Optional.of(
-            Complaint.overLimit(
-                "the value has %d bytes, the limit is %d %s: cut it into several keys"
-                    .formatted(
-                        put.value().size(),
-                        Limits.PORTABLE_VALUE_BYTES_MAX,
-                        isFederated ? "in a federation" : "until `admin upgrade finish`")));
-      }
-    }
-    return Optional.empty();
+    return request instanceof ClientMessage.Commit commit
+            && (isFederated || !isInUse.test(Feature.VERSION_6))
+        ? Complaint.aboutUnportableValue(commit.writes(), isFederated)
+        : Optional.empty();
   }
 
   private boolean admits(

@@ -1,5 +1,6 @@
 package meridian.model;
 
+import java.util.List;
 import java.util.Optional;
 
 /// Internal: a request's rejection, with a machine-readable reason and a human-readable message.
@@ -47,5 +48,21 @@ public record Complaint(ErrorReason reason, String message, RefusalDetail detail
         .or(() -> range.end().flatMap(Limits::complaintAboutBound))
         .map(Complaint::overLimit)
         .or(() -> complaint.map(Complaint::invalid));
+  }
+
+  /// Checks for a value that release 0.5.0 could not read.
+  public static Optional<Complaint> aboutUnportableValue(List<Write> writes, boolean isFederated) {
+    for (Write write : Write.unlessBlock(writes)) {
+      if (write instanceof Write.Put put && put.value().size() > Limits.PORTABLE_VALUE_BYTES_MAX) {
+        return Optional.of(
+            overLimit(
+                "the value has %d bytes, the limit is %d %s: cut it into several keys"
+                    .formatted(
+                        put.value().size(),
+                        Limits.PORTABLE_VALUE_BYTES_MAX,
+                        isFederated ? "in a federation" : "until `admin upgrade finish`")));
+      }
+    }
+    return Optional.empty();
   }
 }

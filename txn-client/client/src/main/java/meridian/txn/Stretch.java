@@ -7,8 +7,8 @@ import meridian.model.KeyRange;
 /// What one request has found at the start of a range, or at its end in reverse. It may have found
 /// nothing although later keys exist.
 ///
-/// @param rows the rows in scan order. A key that the transaction has written has the version `UNCOMMITTED`,
-///   and [Projection.Prefixes] replaces keys by their prefixes
+/// @param rows the rows in scan order. A key that the transaction has written has the version
+///   `UNCOMMITTED`, and [Projection.Prefixes] replaces keys by their prefixes
 /// @param tally the result of a count, which has no `rows`
 /// @param sizes the result of a request for sizes, which has no `rows`
 /// @param isSummary whether the servers have sent a summary, rather than the rows to compute it

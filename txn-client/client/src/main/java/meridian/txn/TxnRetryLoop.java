@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
+import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
@@ -352,9 +353,29 @@ final class TxnRetryLoop implements OperationHandle {
   }
 
   void onCommit(Attempt attempt) {
-    if (!commitsStages(attempt, Optional.empty())) {
-      commitOrEnd(attempt, attempt.buffer().writes(), Optional.empty());
+    if (commitsStages(attempt, Optional.empty())) {
+      return;
     }
+    List<Write> writes = attempt.buffer().writes();
+    Optional<Complaint> unportable =
+        attempt.buffer().approximateSizeBytes() > Limits.PORTABLE_VALUE_BYTES_MAX
+            ? Complaint.aboutUnportableValue(writes, false)
+            : Optional.empty();
+    if (unportable.isEmpty()) {
+      commitOrEnd(attempt, writes, Optional.empty());
+      return;
+    }
+    // A coordinator of release 0.5.0 would end the stream, and leave the outcome unknown.
+    session.askIsUpgraded(
+        dueMicros() - nowMicros(),
+        answer -> {
+          if (answer instanceof CallbackResult.Ok<Boolean>(var isUpgraded) && !isUpgraded) {
+            Complaint why = unportable.get();
+            onFail(attempt, new InvalidRequest(why.reason(), why.message()));
+          } else {
+            commitOrEnd(attempt, writes, Optional.empty());
+          }
+        });
   }
 
   void onFail(Attempt attempt, Throwable error) {

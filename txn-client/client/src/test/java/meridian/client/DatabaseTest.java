@@ -55,6 +55,19 @@ class DatabaseTest {
   }
 
   @Test
+  void aValueAboveOneMebibyteIsSentOnlyAfterTheUpgrade() {
+    Value large = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    transport.setUpgraded(false);
+    var refused = assertThrows(PermanentException.class, () -> db.put(A, large));
+    assertTrue(refused.toString().contains("admin upgrade finish"), refused.toString());
+    assertEquals(Optional.empty(), db.get(A));
+
+    transport.setUpgraded(true);
+    db.put(A, large);
+    assertEquals(Optional.of(large), db.get(A));
+  }
+
+  @Test
   void runsATransactionAndSaysWhatItCost() {
     Result<String> result =
         db.execute(
