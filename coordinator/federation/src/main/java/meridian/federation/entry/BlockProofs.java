@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import meridian.federation.block.BlockContents;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.Header;
@@ -16,14 +15,18 @@ import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.MerkleTree;
+import meridian.model.NodeId;
 import meridian.model.TxnId;
 import meridian.model.Value;
 
-/// Encodes or decodes the entries of one block, in their order. A commit proof is most of a
-/// decision's size, so a decision cites the proofs that earlier ones have stated (rule Z10).
+/// Encodes or decodes the entries of one block, in their order. Many decisions share a commit
+/// proof, and many requests the signature of a batch, so an entry cites what earlier ones have
+/// stated (rule Z10).
 public final class BlockProofs {
-  /// The first byte of a decision that cites its proofs. No [Submission] begins with it.
-  private static final int TAG = 8;
+  /// The first bytes of the entries that cite. No [Submission] begins with them.
+  private static final int DECISION = 8;
+
+  private static final int REQUEST = 9;
 
   /// @param proof the proof's number, in the order in which the block first states each header
   private record Citation(Receipt receipt, int index, List<Hash> path, int proof) {
@@ -43,21 +46,38 @@ public final class BlockProofs {
   private final boolean allowsCitations;
   private final List<CommitProof> stated = new ArrayList<>();
   private final Map<Header, Integer> numbers = new LinkedHashMap<>();
+  private final List<SignedRequest.Batch> batches = new ArrayList<>();
+  private final Map<SignedRequest.Batch, Integer> batchNumbers = new LinkedHashMap<>();
 
   public BlockProofs(Configuration configuration) {
     this.allowsCitations = configuration.citesProofs();
   }
 
   public Value encode(Entry entry) {
-    if (!(allowsCitations
-        && entry.submission() instanceof Submission.Decide decide
-        && decide.votes().stream().allMatch(vote -> numbers.containsKey(vote.proof().header())))) {
-      addProofsOf(entry);
-      return entry.encode();
+    var out = new Encoder();
+    switch (entry.submission()) {
+      case Submission.Decide decide when isStated(decide) ->
+          out.u8(DECISION)
+              .txn(decide.txn())
+              .list(decide.votes().stream().map(this::cite).toList(), Citation::write);
+      case SignedRequest signed when batchNumbers.containsKey(signed.batch()) ->
+          out.u8(REQUEST)
+              .value(signed.bytes())
+              .u8(signed.index())
+              .list(signed.path(), Hash::write)
+              .i64(signed.server().number())
+              .i32(Objects.requireNonNull(batchNumbers.get(signed.batch())));
+      default -> {
+        addProofsOf(entry);
+        return entry.encode();
+      }
     }
-    var out = new Encoder().u8(TAG).txn(decide.txn());
-    out.list(decide.votes().stream().map(this::cite).toList(), Citation::write);
     return Value.wrap(out.optional(entry.verdict(), TxnFormats::writeVerdict).toBytes());
+  }
+
+  private boolean isStated(Submission.Decide decide) {
+    return allowsCitations
+        && decide.votes().stream().allMatch(vote -> numbers.containsKey(vote.proof().header()));
   }
 
   /// Decodes an entry with the proofs that it cites, which still have to be verified.
@@ -67,30 +87,46 @@ public final class BlockProofs {
       addProofsOf(entry);
       return entry;
     }
-    CodecSupport.require(allowsCitations, "a decision may cite a proof only under `rules: 3`");
-    return decodeCiting(leaf, number -> Optional.of(statedProof(number)));
+    CodecSupport.require(allowsCitations, "an entry may cite a proof only under `rules: 3`");
+    return decodeCiting(leaf, Optional.of(this));
   }
 
   static boolean isCiting(Value leaf) {
-    return leaf.size() > 0 && leaf.unsafeBytes()[0] == TAG;
+    return leaf.size() > 0
+        && (leaf.unsafeBytes()[0] == DECISION || leaf.unsafeBytes()[0] == REQUEST);
   }
 
-  /// Decodes a decision that cites its proofs, and omits the votes for which `proofs` has none.
-  static Entry decodeCiting(Value leaf, IntFunction<Optional<CommitProof>> proofs) {
+  /// @param block supplies what the entry cites; see [Entry#decode] for the result without it
+  static Entry decodeCiting(Value leaf, Optional<BlockProofs> block) {
     return Decoder.decode(
         leaf.unsafeBytes(),
-        in -> {
-          in.u8();
-          TxnId txn = in.txn();
-          List<ProvenReceipt> votes = new ArrayList<>();
-          for (Citation cited : in.list(TxnFormats.PARTICIPANTS_MAX, Citation::read)) {
-            proofs
-                .apply(cited.proof)
-                .map(proof -> new ProvenReceipt(cited.receipt, cited.index, cited.path, proof))
-                .ifPresent(votes::add);
-          }
-          return new Entry(new Submission.Decide(txn, votes), in.optional(TxnFormats::readVerdict));
-        });
+        in ->
+            new Entry(
+                in.u8() == DECISION ? readDecision(in, block) : readRequest(in, block),
+                in.optional(TxnFormats::readVerdict)));
+  }
+
+  private static Submission readDecision(Decoder in, Optional<BlockProofs> block) {
+    TxnId txn = in.txn();
+    List<Citation> cited = in.list(TxnFormats.PARTICIPANTS_MAX, Citation::read);
+    return new Submission.Decide(
+        txn, block.map(proofs -> cited.stream().map(proofs::resolve).toList()).orElse(List.of()));
+  }
+
+  private static Submission readRequest(Decoder in, Optional<BlockProofs> block) {
+    byte[] bytes = in.bytes(Submission.BYTES_MAX);
+    int index = in.u8();
+    List<Hash> path = in.list(MerkleTree.PATH_MAX, Hash::read);
+    var server = new NodeId(in.u63());
+    int number = in.count(Integer.MAX_VALUE);
+    return new SignedRequest(
+        Decoder.decode(bytes, Request::read),
+        Value.wrap(bytes),
+        index,
+        path,
+        block
+            .map(proofs -> proofs.statedBatch(number, server))
+            .orElseGet(() -> SignedRequest.Batch.omitted(server)));
   }
 
   private Citation cite(ProvenReceipt vote) {
@@ -98,12 +134,27 @@ public final class BlockProofs {
     return new Citation(vote.receipt(), vote.index(), vote.path(), number);
   }
 
-  private CommitProof statedProof(int number) {
-    CodecSupport.require(number < stated.size(), "a decision cites a proof that its block lacks");
-    return stated.get(number);
+  private ProvenReceipt resolve(Citation cited) {
+    CodecSupport.require(
+        cited.proof < stated.size(), "a decision cites a proof that its block lacks");
+    return new ProvenReceipt(cited.receipt, cited.index, cited.path, stated.get(cited.proof));
+  }
+
+  /// The entry names the signer for those who decode it alone, so the two must agree.
+  private SignedRequest.Batch statedBatch(int number, NodeId server) {
+    CodecSupport.require(number < batches.size(), "a request cites a batch that its block lacks");
+    SignedRequest.Batch batch = batches.get(number);
+    CodecSupport.require(
+        batch.signature().server().equals(server), "a request cites another server's batch");
+    return batch;
   }
 
   private void addProofsOf(Entry entry) {
+    if (allowsCitations
+        && entry.submission() instanceof SignedRequest signed
+        && batchNumbers.putIfAbsent(signed.batch(), batches.size()) == null) {
+      batches.add(signed.batch());
+    }
     if (allowsCitations && entry.submission() instanceof Submission.Decide decide) {
       for (ProvenReceipt vote : decide.votes()) {
         if (numbers.putIfAbsent(vote.proof().header(), stated.size()) == null) {

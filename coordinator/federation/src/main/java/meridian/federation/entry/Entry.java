@@ -12,11 +12,11 @@ import meridian.model.Value;
 /// @param verdict a vote, where `Commit` means YES, or a decision; empty if the entry changes the
 ///   status of no transaction
 public record Entry(Submission submission, Optional<Decision> verdict) {
-  /// Decodes a leaf of a valid block alone. A decision then lacks the votes whose proofs it only
-  /// cites; [BlockProofs] supplies them.
+  /// Decodes a leaf of a valid block alone. If the entry only cites its proofs, a decision then has
+  /// no votes, and a request no valid signature; [BlockProofs] supplies them.
   public static Entry decode(Value leaf) {
     if (BlockProofs.isCiting(leaf)) {
-      return BlockProofs.decodeCiting(leaf, _ -> Optional.empty());
+      return BlockProofs.decodeCiting(leaf, Optional.empty());
     }
     return Decoder.decode(
         leaf.unsafeBytes(),

@@ -25,6 +25,11 @@ public record SignedRequest(Request request, Value bytes, int index, List<Hash> 
 
   /// The signed root of a tree of requests.
   public record Batch(Hash root, int size, ReplicaSignature signature) {
+    /// Stands for a server's batch that is stated elsewhere. It contains no request.
+    static Batch omitted(NodeId server) {
+      return new Batch(Hash.ZERO, 0, new ReplicaSignature(server, Value.wrap(new byte[64])));
+    }
+
     public boolean isSigned(Committee committee) {
       return committee.verifies(PURPOSE, root.bytes(), signature);
     }

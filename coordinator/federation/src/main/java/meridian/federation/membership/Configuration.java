@@ -223,7 +223,8 @@ public record Configuration(
     return rulesVersion > RULES_FIRST;
   }
 
-  /// Whether a decision may cite a commit proof that its block has already stated (rule Z10).
+  /// Whether an entry may cite a commit proof or a signature that its block has already stated
+  /// (rule Z10).
   public boolean citesProofs() {
     return rulesVersion >= 3;
   }

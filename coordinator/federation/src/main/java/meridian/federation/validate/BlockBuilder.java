@@ -56,7 +56,7 @@ public final class BlockBuilder {
     if (part.isPresent() && VerdictRules.eligibility(request, tip) == Eligibility.READY) {
       var entry = new Entry(request, VerdictRules.of(request, tip));
       if (FastPathLimits.isRepeatable(part.get(), entry.verdict().orElseThrow())) {
-        add(entry, entry.encode());
+        add(entry, proofs.encode(entry));
       }
     }
   }

@@ -76,7 +76,7 @@ class CrossShardCountsTest {
       assertEquals(headers.stream().distinct().toList(), headers);
     }
     assertTrue(cited.certificates() < 0.2 && repeated.certificates() > 1.5);
-    assertTrue(cited.bytes() < 0.65 * repeated.bytes());
+    assertTrue(cited.bytes() < 0.55 * repeated.bytes());
   }
 
   @Test

@@ -10,6 +10,8 @@ import static meridian.federation.validate.TestParts.signed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import meridian.federation.block.Block;
@@ -17,16 +19,21 @@ import meridian.federation.block.BlockContents;
 import meridian.federation.entry.BlockProofs;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.TestFederation;
+import meridian.ledger.format.Hash;
 import meridian.model.Key;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import org.junit.jupiter.api.Test;
 
-/// Tests decisions that cite the commit proof of an earlier one (rule Z10).
+/// Tests entries that cite the commit proof or the signature of an earlier one (rule Z10).
 class CitedProofsTest {
   private static final Configuration CITING = CONFIGURATION.withRules(3);
 
@@ -96,6 +103,54 @@ class CitedProofsTest {
   void aCitationNeedsAnEarlierProofInItsBlock() {
     Block block = one.build(decisions(prepare(2).toArray(ProvenReceipt[]::new)));
     one.assertRejected(withLeaves(block, block.entries().reversed()));
+  }
+
+  /// Returns notes that member 1 has signed in one batch.
+  private static List<SignedRequest> notes(int... numbers) {
+    return SignedRequest.sign(
+        Arrays.stream(numbers)
+            .<Request>mapToObj(i -> new Request.Note(new Hash(0, 0, 0, i)))
+            .toList(),
+        TestParts.committee(S1),
+        new NodeId(1),
+        TestFederation.signer(1));
+  }
+
+  @Test
+  void aBlockStatesEachSignatureOnce() {
+    List<SignedRequest> early = notes(1, 2);
+    List<SignedRequest> late = notes(3, 4);
+    Submission[] requests = {early.get(0), late.get(0), early.get(1), late.get(1)};
+    List<Value> leaves = one.commit(requests).block().entries();
+
+    assertTrue(leaves.get(3).size() + 64 < leaves.get(1).size());
+    var proofs = new BlockProofs(CITING);
+    assertEquals(
+        List.of(requests), leaves.stream().map(proofs::decode).map(Entry::submission).toList());
+    var alone = (SignedRequest) Entry.decode(leaves.get(3)).submission();
+    assertEquals(late.get(1).request(), alone.request());
+    assertEquals(new NodeId(1), alone.server());
+  }
+
+  @Test
+  void aCitedBatchMustContainTheRequest() {
+    SignedRequest signed = notes(1, 2).getFirst();
+    SignedRequest other = notes(3, 4).getLast();
+    one.assertRejected(
+        signed,
+        new SignedRequest(
+            other.request(), other.bytes(), other.index(), other.path(), signed.batch()));
+  }
+
+  @Test
+  void aRequestNamesTheServerThatSignedItsBatch() {
+    Block block = one.build(notes(1, 2).toArray(Submission[]::new));
+    byte[] leaf = block.entries().getLast().unsafeBytes().clone();
+    // The server precedes the batch's number and the flag of the absent verdict.
+    int server = leaf.length - 1 - Integer.BYTES - Long.BYTES;
+    assertEquals(1, ByteBuffer.wrap(leaf).getLong(server));
+    ByteBuffer.wrap(leaf).putLong(server, 2);
+    one.assertRejected(withLeaves(block, List.of(block.entries().getFirst(), Value.wrap(leaf))));
   }
 
   @Test
