@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.admin.AdminException;
 import meridian.admin.FederationStatus;
 import meridian.admin.HealthReport;
@@ -38,6 +40,8 @@ import meridian.server.http.HealthRoutes;
 import meridian.server.http.HttpApi;
 import meridian.server.http.HttpAuthenticator;
 import meridian.server.http.MetricsRoutes;
+import meridian.server.http.SqlRoutes;
+import meridian.server.monitor.PollingGateways;
 import meridian.server.telemetry.MetricCatalog;
 import meridian.server.telemetry.Scrape;
 import meridian.tls.Certificates;
@@ -108,9 +112,24 @@ public final class FederationRoutes {
     handlers.async(
         Routes.FEDERATION_BLOCKS, (_, request) -> new LearnerRoute(node).blocks(request));
     new FederatedLedgerRoutes(node).register(handlers);
+    new SqlRoutes(node.config(), node.server(), new PollingGateways(), this::ownServers)
+        .register(handlers);
     handlers.refuseUnhandled(
         "/", "this operation is not supported in a federation: see `meridian federation --help`");
     return handlers;
+  }
+
+  /// No other member may see or cancel this member's sessions.
+  private SortedMap<NodeId, HostPort> ownServers() {
+    SortedMap<NodeId, HostPort> addresses = new TreeMap<>();
+    node.access()
+        .view()
+        .configuration()
+        .memberOf(node.identity().self())
+        .orElse(node.identity().member())
+        .servers()
+        .forEach(own -> addresses.put(own.id(), new HostPort(own.host(), own.port())));
+    return addresses;
   }
 
   private Optional<String> trouble() {

@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.Request;
 import meridian.admin.Route;
@@ -14,26 +18,52 @@ import meridian.admin.Routes;
 import meridian.admin.SqlActivity;
 import meridian.admin.SqlRequest;
 import meridian.admin.SqlRequest.Question;
+import meridian.admin.client.AdminClient;
+import meridian.config.NodeConfig;
+import meridian.directory.ClusterMap;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.runtime.PeerStatus;
+import meridian.runtime.grpc.NodeServer;
 import meridian.server.auth.Caller;
 import meridian.server.host.HostedNode;
 import meridian.server.monitor.PollingGateways;
 
 /// Collects the SQL activity of all gateways, through the servers that they poll.
-final class SqlRoutes {
+public final class SqlRoutes {
   private static final long DISCONNECTED_WAIT_MILLIS = 500;
 
-  private final HostedNode node;
-  private final PeerAdminClients peers;
+  private final NodeServer server;
+  private final PollingGateways gateways;
+  private final Supplier<SortedMap<NodeId, HostPort>> servers;
+  private final AdminConnections peers;
 
   SqlRoutes(HostedNode node) {
-    this.node = node;
-    this.peers = new PeerAdminClients(node, PollingGateways.WAIT.plusSeconds(2));
+    this(node.config(), node.server(), node.pollingGateways(), () -> serversOf(node));
   }
 
-  void register(Handlers handlers) {
+  /// @param servers the servers whose gateways may see and cancel each other's sessions
+  public SqlRoutes(
+      NodeConfig config,
+      NodeServer server,
+      PollingGateways gateways,
+      Supplier<SortedMap<NodeId, HostPort>> servers) {
+    this.server = server;
+    this.gateways = gateways;
+    this.servers = servers;
+    this.peers = new AdminConnections(config, PollingGateways.WAIT.plusSeconds(2));
+  }
+
+  private static SortedMap<NodeId, HostPort> serversOf(HostedNode node) {
+    SortedMap<NodeId, HostPort> addresses = new TreeMap<>();
+    node.map().map().nodes().values().stream()
+        .filter(each -> each.state() != ClusterMap.State.RETIRED)
+        .forEach(each -> addresses.put(each.id(), node.addressOf(each)));
+    return addresses;
+  }
+
+  public void register(Handlers handlers) {
     handlers.async(Routes.SQL_POLL, (_, poll) -> poll(poll));
     handlers.async(Routes.SQL_CANCEL_KEY, (_, request) -> cancelByKey(request));
     handlers.raw(
@@ -69,19 +99,16 @@ final class SqlRoutes {
     Future<String> unknown =
         Future.failedFuture(new AdminException(ErrorReason.NOT_FOUND, "no session has this key"));
     List<Future<?>> attempts = new ArrayList<>();
-    for (var answer : node.pollingGateways().ask(Question.ofCancelKey(request.key()))) {
+    for (var answer : gateways.ask(Question.ofCancelKey(request.key()))) {
       attempts.add(
           Future.fromCompletionStage(answer).expecting(found -> !found.sessions().isEmpty()));
     }
     if (!request.local()) {
       var local = new SqlRequest.CancelKey(request.key(), true);
-      for (NodeId id : peers.otherServers().toList()) {
+      for (NodeId id : otherServers().toList()) {
         attempts.add(
             VirtualThreads.call(
-                () ->
-                    peers
-                        .client(id)
-                        .sendTo(id.toString(), Routes.SQL_CANCEL_KEY, local, Map.of())));
+                () -> client(id).sendTo(id.toString(), Routes.SQL_CANCEL_KEY, local, Map.of())));
       }
     }
     return attempts.isEmpty()
@@ -95,39 +122,47 @@ final class SqlRoutes {
 
   /// A standalone coordinator passes polls to a server, since no other node knows its address.
   private Future<SqlRequest.Next> poll(SqlRequest.Poll poll) {
-    if (node.server().self().isServer()) {
-      return Future.fromCompletionStage(node.pollingGateways().poll(poll));
+    if (server.self().isServer()) {
+      return Future.fromCompletionStage(gateways.poll(poll));
     }
     return VirtualThreads.call(
         () -> {
-          NodeId server =
-              peers
-                  .otherServers()
+          NodeId connected =
+              otherServers()
                   .filter(this::isConnected)
                   .findFirst()
                   .orElseThrow(
                       () -> new AdminException(ErrorReason.UNAVAILABLE, "no server is connected"));
-          return peers.client(server).send(Routes.SQL_POLL, poll, Map.of());
+          return client(connected).send(Routes.SQL_POLL, poll, Map.of());
         });
   }
 
+  private Stream<NodeId> otherServers() {
+    return servers.get().keySet().stream().filter(id -> !id.equals(server.self()));
+  }
+
+  private AdminClient client(NodeId id) throws AdminException {
+    HostPort address = servers.get().get(id);
+    if (address == null) {
+      throw new AdminException(ErrorReason.INVALID_ARGUMENT, id + " is unknown or retired");
+    }
+    return peers.client(address);
+  }
+
   private boolean isConnected(NodeId id) {
-    return Optional.ofNullable(node.server().peers().get(id))
-        .filter(PeerStatus::connected)
-        .isPresent();
+    return Optional.ofNullable(server.peers().get(id)).filter(PeerStatus::connected).isPresent();
   }
 
   private <Q extends SqlRequest> List<Future<SqlActivity>> askPeers(
       Route<Q, SqlActivity> route, Q request, Map<String, String> headers) {
-    return peers
-        .otherServers()
+    return otherServers()
         .map(
             id ->
                 orWarning(
                     id,
                     isConnected(id),
                     VirtualThreads.call(
-                        () -> peers.client(id).sendTo(id.toString(), route, request, headers))))
+                        () -> client(id).sendTo(id.toString(), route, request, headers))))
         .toList();
   }
 
@@ -141,9 +176,7 @@ final class SqlRoutes {
 
   private Future<SqlActivity> collect(Question question, List<Future<SqlActivity>> ofPeers) {
     var parts = new ArrayList<>(ofPeers);
-    node.pollingGateways()
-        .ask(question)
-        .forEach(part -> parts.add(Future.fromCompletionStage(part)));
+    gateways.ask(question).forEach(part -> parts.add(Future.fromCompletionStage(part)));
     return question.cancel().isPresent() ? firstWithSession(parts) : merged(parts);
   }
 
