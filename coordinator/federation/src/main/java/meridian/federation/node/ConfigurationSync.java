@@ -148,6 +148,23 @@ final class ConfigurationSync {
         && !trust.covers(retirement.getValue(), newest.extendsRecovery(), now);
   }
 
+  /// Returns why a proposal could halt a shard for good. A shard that has missed one retirement of
+  /// keys for too long can still resume, but not after a second (rule D17).
+  Optional<String> prematureRetirement(
+      Configuration proposal, Collection<FederatedReplica> replicas, Now now) {
+    boolean retiresKey =
+        latest.members().stream()
+            .flatMap(member -> member.servers().stream())
+            .anyMatch(server -> proposal.server(server.id()).isEmpty());
+    return replicas.stream()
+        .filter(replica -> retiresKey && isQuarantined(replica, now))
+        .findFirst()
+        .map(
+            replica ->
+                "%s is still in configuration %d, whose keys were retired long ago, and could not resume after another member has left: let it switch first"
+                    .formatted(replica.state().shard(), replica.knownConfiguration().number()));
+  }
+
   private Committee newestCommittee(FederatedReplica replica) {
     return new Committee(replica.agreement().committee().domain(), newest, replica.state().shard());
   }

@@ -361,6 +361,11 @@ public final class FederatedNode implements Node {
     replica(ShardId.DIRECTORY).ifPresent(replica -> replica.submit(change, now, out));
   }
 
+  /// Returns why a proposal could halt one of this server's shards for good (rule D17).
+  public Optional<String> prematureRetirement(Configuration proposal, Now now) {
+    return sync.prematureRetirement(proposal, replicas.values(), now);
+  }
+
   public ConfigurationLog configurations() {
     return new ConfigurationLog(records);
   }

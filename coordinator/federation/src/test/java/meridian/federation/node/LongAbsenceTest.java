@@ -26,6 +26,7 @@ import meridian.ledger.format.Hash;
 import meridian.model.Message;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.node.Now;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,6 +126,29 @@ class LongAbsenceTest extends MembershipSchedules {
     federation.drop((_, _) -> false);
     awaitState(5, 20);
     federation.put(5, "new", "a");
+  }
+
+  @Test
+  void noSecondMemberMayLeaveWhileAShardHasLongMissedTheFirst() {
+    federation.drop((_, message) -> isForS1(message));
+    federation.add(newcomer(5));
+    Configuration current = changeMembers(1, 3, 4, 5);
+    assertEquals(Optional.empty(), objection(current, 1, 3, 5, 6));
+    outlastTrust();
+    assertTrue(objection(current, 1, 3, 5, 6).orElseThrow().contains("s1 is still in"));
+    assertEquals(Optional.empty(), objection(current, 1, 3, 4, 5, 6));
+    federation.drop((_, _) -> false);
+    awaitState(5, 20);
+    federation.put(5, "new", "a");
+    assertEquals(Optional.empty(), objection(current, 1, 3, 5, 6));
+  }
+
+  private Optional<String> objection(Configuration current, Integer... members) {
+    return federation
+        .node(1)
+        .prematureRetirement(
+            current.successor(Stream.of(members).map(TestFederation::member).toList()),
+            new Now(0, 1_000 * federation.now().millis()));
   }
 
   @Test
