@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import meridian.cli.learner.LearnerCommand;
+import meridian.cli.ledger.LedgerCommand;
 import meridian.client.Database;
 import meridian.client.From;
 import meridian.client.Meridian;
@@ -87,6 +88,32 @@ class FederatedApplicationsTest {
         repeatWithoutQuota(third);
       }
       followWithALearner();
+      InProcessCommand.run(
+          0,
+          new LedgerCommand(),
+          "export",
+          "--out",
+          folder.resolve("audit").toString(),
+          "--cluster",
+          clusterFile().toString(),
+          "--at",
+          address(1));
+    }
+    // No server runs any longer, so this learner has only the export.
+    try (var learner =
+            new InProcessCommand(
+                new LearnerCommand(),
+                "--cluster",
+                clusterFile(),
+                "--connect",
+                address(1),
+                "--data",
+                folder.resolve("late"),
+                "--export",
+                folder.resolve("audit"),
+                "--listen=127.0.0.1:0");
+        Database copy = Meridian.connect(learner.awaitMatch("listens on (\\S+),"))) {
+      assertEquals(Optional.of(Value.number(30)), copy.get(PAYEE));
     }
     try (InProcessCommand learner = startLearner();
         Database copy = Meridian.connect(learner.awaitMatch("listens on (\\S+),"))) {

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       ExitCode.HELP_OK,
       ExitCode.HELP_USAGE,
-      "65:the head file or the stored copy is damaged",
+      "65:the head file, the export or the stored copy is damaged",
       "69:the port is in use",
       "73:the data directory cannot be created, is in use, or is not a learner's",
       "74:a file cannot be read, or the disk is full or has failed",
@@ -92,6 +92,13 @@ public final class LearnerCommand implements Callable<Integer> {
   private Optional<Path> head = Optional.empty();
 
   @Option(
+      names = "--export",
+      paramLabel = "DIR",
+      description =
+          "In a federation: first apply the missing blocks from this export, such as those that the members have pruned.")
+  private Optional<Path> export = Optional.empty();
+
+  @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
@@ -129,7 +136,10 @@ public final class LearnerCommand implements Callable<Integer> {
       Logging.toStandardError();
       var process = new LearnerProcess(config(), this::log);
       if (federation.isPresent()) {
-        process.followFederation(federation.trusted());
+        process.followFederation(federation.trusted(), export);
+      } else if (export.isPresent()) {
+        throw new IllegalArgumentException(
+            "--export is for a federation: add --cluster, or omit it");
       } else {
         process.followLedger();
       }

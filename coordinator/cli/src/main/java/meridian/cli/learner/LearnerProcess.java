@@ -1,6 +1,7 @@
 package meridian.cli.learner;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +21,8 @@ import meridian.federation.audit.ConfigurationHistory;
 import meridian.federation.learner.FederatedLearner;
 import meridian.federation.learner.LearnedChains;
 import meridian.ledger.audit.AuditFiles;
+import meridian.ledger.audit.Export;
+import meridian.ledger.audit.FederatedExport;
 import meridian.ledger.format.Heads;
 import meridian.ledger.learner.Learner;
 import meridian.ledger.learner.LearnerCopy;
@@ -86,7 +89,10 @@ final class LearnerProcess {
   }
 
   /// Runs until it fails or is interrupted.
-  void followFederation(ConfigurationHistory first) throws IOException, InterruptedException {
+  ///
+  /// @param export supplies blocks before the servers are asked
+  void followFederation(ConfigurationHistory first, Optional<Path> export)
+      throws IOException, InterruptedException {
     if (!config.acceptedSigners().isEmpty()) {
       throw new IllegalArgumentException(
           "a federation certifies its own signers: omit --accept-signers");
@@ -102,6 +108,10 @@ final class LearnerProcess {
         StateStore disk = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
       var copy = new LearnerCopy(disk, RETENTION.toMillis(), this::admitReads);
       var chains = new LearnedChains(copy, first, heads);
+      if (export.isPresent()) {
+        log.accept("learner reads the export in " + export.get());
+        chains.catchUp(new FederatedExport(new Export(export.get()), first).chains());
+      }
       serve(
           copy,
           chains::appliedBlocks,

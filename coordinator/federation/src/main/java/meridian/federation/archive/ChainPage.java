@@ -23,7 +23,7 @@ public record ChainPage(List<Block> blocks, CommitProof proof, boolean hasMore) 
         "the blocks do not match their certificate");
   }
 
-  static ChainPage restOf(Segment sealed, long height) {
+  public static ChainPage restOf(Segment sealed, long height) {
     return new ChainPage(
         sealed.blocks().stream().skip(height - sealed.from()).toList(), sealed.proof(), true);
   }

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.federation.archive.ChainPage;
 import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.ChainSource;
 import meridian.federation.audit.ConfigurationHistory;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
@@ -65,6 +66,29 @@ public final class LearnedChains {
 
   public long appliedBlocks() {
     return shards().stream().mapToLong(this::height).sum();
+  }
+
+  /// Applies the blocks of an export that the copy lacks, since servers may have pruned them. They
+  /// are verified like a server's (rule T40).
+  ///
+  /// @throws InvalidChain at the first wrong or missing segment
+  public void catchUp(ChainSource export) {
+    adopt(verify(Encoder.encode(export.heads().lineage()::write)));
+    shards().forEach(shard -> catchUp(export, shard));
+    flush();
+  }
+
+  private void catchUp(ChainSource export, ShardId shard) {
+    while (height(shard) < export.heads().of(shard).header().height()) {
+      long next = height(shard) + 1;
+      ChainPage page = ChainPage.restOf(export.segment(shard, next), next);
+      if (!canVerify(page)) {
+        return; // The last segment has grown beyond the export's configurations.
+      }
+      List<Block> blocks = verify(shard, page);
+      CodecSupport.require(!blocks.isEmpty(), "a segment of " + shard + " lacks block " + next);
+      apply(shard, blocks);
+    }
   }
 
   /// The shards that have keys.

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.federation.archive.ChainPage;
 import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.ChainSource;
 import meridian.federation.audit.ConfigurationHistory;
 import meridian.federation.learner.FederatedLearner;
 import meridian.federation.learner.FederatedLearnerHost;
@@ -50,6 +51,7 @@ public final class SimulatedLearner implements FederatedLearnerHost {
   private final SortedMap<NodeId, String> accused = new TreeMap<>();
   private Tampering tampering = (_, page) -> Optional.of(page.encode());
   private LearnerCopy copy;
+  private LearnedChains chains;
   private FederatedLearner learner;
 
   /// @param nodes finds a server that is running
@@ -67,7 +69,12 @@ public final class SimulatedLearner implements FederatedLearnerHost {
 
   private void start() {
     copy = new LearnerCopy(disk.openState(), RETENTION_MILLIS, () -> {});
-    learner = new FederatedLearner(new LearnedChains(copy, first, heads), addresses, this);
+    chains = new LearnedChains(copy, first, heads);
+    learner = new FederatedLearner(chains, addresses, this);
+  }
+
+  public void catchUp(ChainSource export) {
+    chains.catchUp(export);
   }
 
   /// Loses everything that is not flushed.

@@ -1,6 +1,7 @@
 package meridian.federation.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -10,8 +11,11 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import meridian.federation.archive.ChainPage;
+import meridian.federation.archive.Segment;
 import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.ChainSource;
 import meridian.federation.audit.ConfigurationHistory;
+import meridian.federation.block.Block;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.Phase;
 import meridian.federation.block.QuorumCertificate;
@@ -20,6 +24,7 @@ import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.TestFederation;
 import meridian.federation.replica.ReplicaMessage;
 import meridian.federation.testbed.SimulatedLearner;
+import meridian.ledger.format.InvalidChain;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -137,6 +142,54 @@ class FederatedLearnerTest {
     assertEquals(List.of(), follow());
     assertEquals(List.of(), follow());
     assertTrue(learner.accused().toString().contains("has forked"), learner.accused()::toString);
+  }
+
+  /// Returns the first server's chains as they are now, with altered segments.
+  private ChainSource export(UnaryOperator<Segment> alter) {
+    List<Segment> segments =
+        federation.node(1).replicas().stream()
+            .map(replica -> replica.archive().read(1).orElseThrow())
+            .toList();
+    return new ChainSource() {
+      @Override
+      public CertifiedHeads heads() {
+        return new CertifiedHeads(
+            new ConfigurationHistory(FIRST, SignatureScheme.SIMULATED),
+            segments.stream().map(Segment::proof).toList());
+      }
+
+      @Override
+      public Segment segment(ShardId shard, long height) {
+        return alter.apply(segments.get(shard.number()));
+      }
+    };
+  }
+
+  @Test
+  void anExportSuppliesTheBlocksThatServersLack() {
+    federation.put(1, "old", "a", "z");
+    federation.run(1_000);
+    ChainSource export = export(segment -> segment);
+    learner.tamper(
+        (_, page) -> Optional.of(page.encode()).filter(_ -> page.blocks().getFirst().height() > 1));
+    federation.put(1, "new", "z");
+    assertEquals(List.of(), follow());
+    learner.catchUp(export);
+    assertEquals(List.of("old", "new"), follow());
+  }
+
+  @Test
+  void anExportIsVerifiedLikeAServer() {
+    federation.put(1, "old", "a", "z");
+    federation.run(1_000);
+    ChainSource export =
+        export(
+            segment -> {
+              List<Block> withoutFirst = segment.blocks().subList(1, segment.blocks().size());
+              return new Segment(segment.before(), withoutFirst, segment.proof());
+            });
+    assertThrows(InvalidChain.class, () -> learner.catchUp(export));
+    assertEquals(List.of(), learner.rows());
   }
 
   private SimulatedLearner learner(Optional<CertifiedHeads> heads, long... servers) {
