@@ -187,14 +187,14 @@ public final class StageLocks {
 
   /// Returns the first attempt of another transaction whose uncommitted stage has locked a key. A
   /// damaged row counts as no lock, since the answer is only advice (rule L10).
-  public Optional<TxnId> ownerOf(Key key, TxnId asker) {
+  public Optional<TxnId> ownerOf(Key key, TxnId asker, boolean countsReads) {
     if (logged.isEmpty()) {
       return Optional.empty();
     }
     try {
       return logged.all().stream()
           .filter(stage -> stage.committed().isEmpty() && !stage.owner().isSameTransaction(asker))
-          .filter(stage -> locksOf(stage).locked(KeyRange.point(key), true).isPresent())
+          .filter(stage -> locksOf(stage).locked(KeyRange.point(key), countsReads).isPresent())
           .map(stage -> stage.owner().firstAttempt())
           .findFirst();
     } catch (CorruptRecord damaged) {

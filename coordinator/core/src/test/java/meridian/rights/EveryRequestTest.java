@@ -62,7 +62,7 @@ class EveryRequestTest {
           new ClientMessage.Resolve(1, new Outcome.Token(TXN, List.of(), KEY), 1),
           new ClientMessage.KeepSnapshot(1, Timestamp.ZERO),
           new ClientMessage.KeepTurns(
-              1, new Turns.Renewal(TXN, 1, List.of(KEY), List.of(), true, List.of())),
+              1, new Turns.Renewal(TXN, 1, List.of(KEY), List.of(), true, List.of(), List.of())),
           new ClientMessage.FindProcedure(1, "f", 0),
           new ClientMessage.ListProcedures(1),
           new ClientMessage.ChangeAccess(1, "eve", List.of(AccessChange.atLeast(KEY, Access.READ))),

@@ -14,7 +14,9 @@ public final class RecentRenewals {
 
   private record Received(Turns.Renewal renewal, Now at) {
     long sizeBytes() {
-      return ENTRY_BYTES + Loops.sum(renewal.held(), Turns::sizeBytes);
+      return ENTRY_BYTES
+          + Loops.sum(renewal.held(), Turns::sizeBytes)
+          + Loops.sum(renewal.shared(), Turns::sizeBytes);
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.TxnId;
@@ -25,7 +26,7 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.Turns;
 
-/// A leader's turns, and the claims that wait for them (rules L10 to L14).
+/// A leader's turns, and the claims that wait for them (rules L10 to L14, and L24).
 public final class TurnQueues {
   /// The memory limit. Beyond it, claims are answered without a turn.
   static final long BYTES_MAX = 8 << 20;
@@ -46,23 +47,11 @@ public final class TurnQueues {
   /// Tells which large transaction has locked a key.
   public interface Stages {
     /// Returns the first attempt of the transaction whose stage has a key, unless it is `asker`.
-    Optional<TxnId> ownerOf(Key key, TxnId asker);
+    Optional<TxnId> ownerOf(Key key, TxnId asker, boolean countsReads);
   }
 
   /// A read whose claim has been decided.
   public record Ready(ParticipantMessage.ReadRequest request, NodeId from, Turns.Answer answer) {}
-
-  /// The holder of a key, and its waiters by age.
-  private static final class Turn {
-    final TreeMap<TxnId, Claimant> queue = new TreeMap<>();
-    Claimant holder;
-    long sinceMicros;
-    long holderWaitedMicros;
-
-    Turn(Claimant holder) {
-      this.holder = holder;
-    }
-  }
 
   private final Stages stages;
 
@@ -138,14 +127,37 @@ public final class TurnQueues {
       handOverAllBut(claimant, kept);
     }
     claimant.isFirm |= renewal.isFirm();
-    // A renewal that was sent before a grant reports the wait that this grant has ended.
-    boolean isCurrent = new TreeSet<>(renewal.held()).containsAll(claimant.held);
-    setBlockers(claimant, isCurrent && hasRoomFor(0) ? renewal.blockers() : List.of());
-    for (Key key : renewal.held()) {
-      if (!turns.containsKey(key) && hasRoomFor(Turns.sizeBytes(key))) {
-        grant(key, claimant);
+    for (Key key : renewal.shared()) {
+      // The client has withdrawn an upgrade that was granted meanwhile.
+      if (holdsAlone(claimant, key) && !claimant.newlyHeld.contains(key)) {
+        Turn turn = Objects.requireNonNull(turns.get(key));
+        turn.isShared = true;
+        admitWaiters(key, turn);
       }
     }
+    // A renewal that was sent before a grant reports the wait that this grant has ended.
+    boolean isCurrent =
+        new TreeSet<>(renewal.held()).containsAll(claimant.held)
+            && !Loops.any(renewal.shared(), key -> holdsAlone(claimant, key));
+    setBlockers(claimant, isCurrent && hasRoomFor(0) ? renewal.blockers() : List.of());
+    var shared = new TreeSet<>(renewal.shared());
+    for (Key key : renewal.held()) {
+      boolean shares = shared.contains(key);
+      boolean isMissing = shares ? !claimant.held.contains(key) : !holdsAlone(claimant, key);
+      if (isMissing && admits(key, claimant, shares) && hasRoomFor(Turns.sizeBytes(key))) {
+        hold(key, claimant, shares);
+      }
+    }
+  }
+
+  private boolean holdsAlone(Claimant claimant, Key key) {
+    Turn turn = turns.get(key);
+    return turn != null && turn.isExclusiveTo(claimant);
+  }
+
+  private boolean admits(Key key, Claimant claimant, boolean shares) {
+    Turn turn = turns.get(key);
+    return turn == null || turn.admits(claimant, shares);
   }
 
   /// Ends the turns of a transaction whose commit is in the log.
@@ -172,8 +184,13 @@ public final class TurnQueues {
     for (Write write : Write.ofSingleKeys(part.writes())) {
       Turn turn = turns.get(write.key());
       if (turn != null
-          && !turn.holder.txn.isSameTransaction(part.txn())
-          && (turn.holder.isFirm || own == null || !own.displacedFrom.contains(write.key()))) {
+          && turn.holders.values().stream()
+              .anyMatch(
+                  holder ->
+                      !holder.txn.isSameTransaction(part.txn())
+                          && (holder.isFirm
+                              || own == null
+                              || !own.displacedFrom.contains(write.key())))) {
         taken.add(write.key());
       }
     }
@@ -238,9 +255,10 @@ public final class TurnQueues {
       report(pending, List.of(), false, out);
       return;
     }
+    Claimant holder = turn.blockerOf(waiter);
     long blockedMicros = nowMicros - Math.max(turn.sinceMicros, pending.queuedMicros);
     long patienceMicros = pending.claim.terms().patienceMicros();
-    if (turn.holder.pending.isPresent() || !turn.holder.blockers.isEmpty()) {
+    if (holder.pending.isPresent() || !holder.blockers.isEmpty()) {
       turn.holderWaitedMicros = nowMicros;
     }
     // A holder that waits itself is not stalled, so that time does not count towards a takeover.
@@ -250,11 +268,14 @@ public final class TurnQueues {
             : Math.min(blockedMicros, nowMicros - turn.holderWaitedMicros);
     if (patienceMicros == 0 || stalledMicros < patienceMicros) {
       boolean mayDeadlock = pending.claim.holdsTurns() && blockedMicros >= REVIEW_MICROS;
-      report(pending, blockers(turn.holder), mayDeadlock, out);
-    } else if (waiter.isFirm || turn.holder.isFirm || !turn.queue.headMap(waiter.txn).isEmpty()) {
+      report(pending, blockers(holder), mayDeadlock, out);
+    } else if (waiter.isFirm
+        || holder.isFirm
+        || turn.isShared
+        || !turn.queue.headMap(waiter.txn).isEmpty()) {
       giveUp(waiter);
     } else {
-      takeOver(pending.nextKey(), turn, waiter);
+      takeOver(pending.nextKey(), holder, waiter);
       proceed(waiter);
     }
   }
@@ -262,7 +283,7 @@ public final class TurnQueues {
   /// Ends a wait for a stage if the stage has ended, or the waiter must not wait any longer. One
   /// that passes the stage gets its turn, but cannot commit a write of the key (rule L59).
   private void reviewStage(Claimant waiter, PendingClaim pending, Effects out) {
-    Optional<TxnId> owner = stages.ownerOf(pending.nextKey(), waiter.txn);
+    Optional<TxnId> owner = stages.ownerOf(pending.nextKey(), waiter.txn, !shares(waiter));
     long blockedMicros = nowMicros - pending.queuedMicros;
     long patienceMicros = pending.claim.terms().patienceMicros();
     boolean isTired = patienceMicros > 0 && blockedMicros >= patienceMicros;
@@ -323,11 +344,13 @@ public final class TurnQueues {
       }
       Turn turn = turns.get(key);
       if (turn != null
-          && mayTakeOverAtOnce(claimant, turn.holder)
+          && !turn.isShared
+          && !turn.isExclusiveTo(claimant)
+          && mayTakeOverAtOnce(claimant, turn.blockerOf(claimant))
           && pending.claim.terms().waits()) {
-        takeOver(key, turn, claimant);
+        takeOver(key, turn.blockerOf(claimant), claimant);
       }
-      if (turn == null || claimant.held.contains(key)) {
+      if (turn == null || turn.admits(claimant, shares(claimant))) {
         grant(key, claimant);
         pending.granted.add(key);
       } else if (pending.claim.terms().waits()) {
@@ -344,12 +367,17 @@ public final class TurnQueues {
   private boolean isStaged(Key key, Claimant claimant, PendingClaim pending) {
     return !pending.passesStages
         && !claimant.held.contains(key)
-        && stages.ownerOf(key, claimant.txn).isPresent();
+        && stages.ownerOf(key, claimant.txn, !shares(claimant)).isPresent();
   }
 
-  private void takeOver(Key key, Turn turn, Claimant waiter) {
-    turn.holder.displacedFrom.add(key);
-    turn.holder.displacedBy = Optional.of(waiter.txn);
+  private static boolean shares(Claimant waiter) {
+    return waiter.pending.orElseThrow().claim.terms().isShared();
+  }
+
+  private void takeOver(Key key, Claimant holder, Claimant waiter) {
+    holder.displacedFrom.add(key);
+    holder.displacedBy = Optional.of(waiter.txn);
+    drop(key, holder);
     grant(key, waiter);
   }
 
@@ -361,20 +389,31 @@ public final class TurnQueues {
         && holder.displacedBy.filter(claimant.txn::equals).isPresent();
   }
 
-  private void grant(Key key, Claimant to) {
-    Turn turn = turns.get(key);
-    if (turn == null) {
-      turn = new Turn(to);
-      turns.put(key, turn);
-      bytes += Turns.sizeBytes(key);
+  private void grant(Key key, Claimant waiter) {
+    hold(key, waiter, shares(waiter)).queue.remove(waiter.txn);
+  }
+
+  /// An exclusive holder that asks to share stays exclusive.
+  private Turn hold(Key key, Claimant to, boolean shares) {
+    Turn turn = turns.computeIfAbsent(key, _ -> new Turn());
+    // A further holder does not prolong the bounded waits.
+    if (turn.admits(to, false)) {
+      turn.sinceMicros = nowMicros;
+      turn.holderWaitedMicros = nowMicros;
     }
-    turn.queue.remove(to.txn);
-    turn.holder.held.remove(key);
-    turn.holder = to;
-    turn.sinceMicros = nowMicros;
-    turn.holderWaitedMicros = nowMicros;
-    to.held.add(key);
+    turn.isShared = shares && !turn.isExclusiveTo(to);
+    turn.holders.put(to.txn, to);
+    bytes += to.held.add(key) ? Turns.sizeBytes(key) : 0;
     to.newlyHeld.add(key);
+    return turn;
+  }
+
+  private Turn drop(Key key, Claimant holder) {
+    Turn turn = Objects.requireNonNull(turns.get(key));
+    turn.holders.remove(holder.txn);
+    holder.held.remove(key);
+    bytes -= Turns.sizeBytes(key);
+    return turn;
   }
 
   /// Answers a claimant's queued claim, if it has one, without the remaining keys.
@@ -407,22 +446,24 @@ public final class TurnQueues {
   private void handOverAllBut(Claimant claimant, Set<Key> kept) {
     for (Key key : List.copyOf(claimant.held)) {
       if (!kept.contains(key)) {
-        handOver(key);
+        admitWaiters(key, drop(key, claimant));
       }
     }
   }
 
-  /// Passes a turn to its oldest waiter, or ends it (rule L13).
-  private void handOver(Key key) {
-    Turn turn = Objects.requireNonNull(turns.get(key));
-    if (turn.queue.isEmpty()) {
-      turn.holder.held.remove(key);
+  /// Passes a turn to its oldest waiter and all that can share with it, or ends it (rule L13).
+  private void admitWaiters(Key key, Turn turn) {
+    for (var next = turn.queue.firstEntry();
+        next != null && (turn.isShared || turn.holders.isEmpty());
+        next = turn.queue.higherEntry(next.getKey())) {
+      Claimant waiter = next.getValue();
+      if (turn.admits(waiter, shares(waiter))) {
+        grant(key, waiter);
+        proceed(waiter);
+      }
+    }
+    if (turn.holders.isEmpty()) {
       turns.remove(key);
-      bytes -= Turns.sizeBytes(key);
-    } else {
-      Claimant next = turn.queue.firstEntry().getValue();
-      grant(key, next);
-      proceed(next);
     }
   }
 

@@ -36,7 +36,7 @@ class StageTurnsTest {
 
   private void waitSeconds(int seconds) {
     for (int i = 0; i < 2 * seconds; i++) {
-      var renewal = new Turns.Renewal(waiter, 1, List.of(), KEYS, true, List.of());
+      var renewal = new Turns.Renewal(waiter, 1, List.of(), KEYS, true, List.of(), List.of());
       leader.ask(new ParticipantMessage.RenewTurns(SHARD, renewal));
       leader.pass(500_000);
       stage.receipt();

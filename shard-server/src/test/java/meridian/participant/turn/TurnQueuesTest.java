@@ -24,7 +24,7 @@ class TurnQueuesTest {
   private static final Key KEY = Key.utf8("k");
   private static final Now START = new Now(0, 0);
 
-  private final TurnQueues queues = new TurnQueues((_, _) -> Optional.empty());
+  private final TurnQueues queues = new TurnQueues((_, _, _) -> Optional.empty());
 
   private static TxnId txn(int number) {
     return new TxnId(Timestamp.ZERO, 1, number, 0);
@@ -61,9 +61,55 @@ class TurnQueuesTest {
   void lateMessagesDoNotRestoreTheTurnsOfACommit() {
     claim(1);
     queues.committed(txn(1));
-    queues.renew(new Turns.Renewal(txn(1), 1, List.of(KEY), List.of(), true, List.of()), START);
+    queues.renew(
+        new Turns.Renewal(txn(1), 1, List.of(KEY), List.of(), true, List.of(), List.of()), START);
     assertEquals(List.of(Turns.Answer.NONE), claim(1));
     assertEquals(List.of(KEY), claim(2).getFirst().granted());
+  }
+
+  private List<Turns.Answer> share(int txn) {
+    return claim(txn, 1, Turns.Terms.FIRM.shared(true), List.of(KEY), START);
+  }
+
+  private void renewShare(int txn, int step) {
+    queues.renew(
+        new Turns.Renewal(txn(txn), step, List.of(KEY), List.of(), true, List.of(), List.of(KEY)),
+        START);
+  }
+
+  @Test
+  void allSharersFollowAnExclusiveHolderTogether() {
+    claim(1);
+    assertEquals(List.of(), share(2));
+    assertEquals(List.of(), claim(3));
+    assertEquals(List.of(), share(4));
+    queues.committed(txn(1));
+    assertEquals(2, queues.takeReady().size());
+    queues.committed(txn(2));
+    assertEquals(List.of(), queues.takeReady());
+    queues.committed(txn(4));
+    assertEquals(3, queues.takeReady().getFirst().request().id());
+  }
+
+  @Test
+  void aNewLeaderRestoresEverySharer() {
+    renewShare(1, 1);
+    renewShare(2, 1);
+    assertEquals(List.of(), claim(3));
+    queues.committed(txn(1));
+    assertEquals(List.of(), queues.takeReady());
+  }
+
+  @Test
+  void aWithdrawnUpgradeLeavesAShare() {
+    share(1);
+    assertEquals(
+        List.of(KEY), claim(1, 2, Turns.Terms.FIRM, List.of(KEY), START).getFirst().granted());
+    assertEquals(List.of(), share(2));
+    renewShare(1, 2); // It was sent before the grant.
+    assertEquals(List.of(), queues.takeReady());
+    renewShare(1, 3);
+    assertEquals(List.of(KEY), queues.takeReady().getFirst().answer().granted());
   }
 
   @Test
@@ -81,7 +127,15 @@ class TurnQueuesTest {
         case 0 -> queues.committed(txn(txn));
         case 1, 2, 3, 4 ->
             queues.renew(
-                new Turns.Renewal(txn(txn), step, keys, List.of(), false, List.of(txn(0))), now);
+                new Turns.Renewal(
+                    txn(txn),
+                    step,
+                    keys,
+                    List.of(),
+                    false,
+                    List.of(txn(0)),
+                    keys.subList(0, random.nextInt(keys.size() + 1))),
+                now);
         case 5, 6, 7, 8 -> queues.tick(now, new Effects());
         case 9 -> {
           if (i % 5 == 0) {
@@ -94,7 +148,11 @@ class TurnQueuesTest {
                 txn,
                 step,
                 new Turns.Terms(
-                    random.nextInt(2), 50_000L * random.nextInt(2), txn % 3 == 0, false),
+                    random.nextInt(2),
+                    50_000L * random.nextInt(2),
+                    txn % 3 == 0,
+                    false,
+                    random.nextBoolean()),
                 keys,
                 now);
       }

@@ -68,7 +68,8 @@ final class AttemptLocks {
   /// (rule L22).
   Optional<RuntimeException> failureUnlessHeld(Collection<Key> keys) {
     HeldTurns turns = run.turns();
-    Optional<Key> missing = keys.stream().filter(key -> !turns.holdsFirmly(key)).findFirst();
+    Optional<Key> missing =
+        keys.stream().filter(key -> !turns.holdsFirmly(key) || turns.isShared(key)).findFirst();
     if (missing.isPresent() && (turns.isOnFederation() || attempt.isOnLearner())) {
       return Optional.of(
           new InvalidRequest(
@@ -197,7 +198,7 @@ final class AttemptLocks {
     private void send() {
       List<Key> keys = left.subList(0, Math.min(left.size(), Limits.PAGE_ROWS_MAX));
       List<Key> claimed = new ArrayList<>(keys);
-      if (terms.waits()) {
+      if (terms.waits() && !terms.isShared()) {
         run.takeRetryClaim().ifPresent(earlier -> claimed.addAll(earlier.keys()));
       }
       Optional<Turns.Claim> claim = run.turns().nextClaim(claimed, terms);

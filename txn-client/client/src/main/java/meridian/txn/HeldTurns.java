@@ -40,6 +40,9 @@ final class HeldTurns {
   /// The held keys that the application has asked to lock. None is given up silently (rule L22).
   private final TreeSet<Key> requested = new TreeSet<>();
 
+  /// The held keys that other transactions may hold too (rule L24).
+  private final TreeSet<Key> shared = new TreeSet<>();
+
   /// The keys that the latest claims have found locked.
   private final TreeSet<Key> busy = new TreeSet<>();
 
@@ -94,6 +97,10 @@ final class HeldTurns {
     return held.contains(key) && !revocable.contains(key);
   }
 
+  boolean isShared(Key key) {
+    return shared.contains(key);
+  }
+
   /// Records that the application relies on the turns of keys.
   void markRequested(Collection<Key> keys) {
     keys.stream().filter(held::contains).forEach(requested::add);
@@ -125,7 +132,9 @@ final class HeldTurns {
     List<Key> claimed = new ArrayList<>();
     long bytes = heldBytes;
     for (Key key : terms.waits() ? new TreeSet<>(keys) : new LinkedHashSet<>(keys)) {
-      boolean isHeld = terms.isFirm() ? holdsFirmly(key) : held.contains(key);
+      boolean isHeld =
+          (terms.isFirm() ? holdsFirmly(key) : held.contains(key))
+              && (terms.isShared() || !isShared(key));
       if (!isHeld && bytes + addedBytes(key) <= Turns.TXN_BYTES_MAX) {
         bytes += addedBytes(key);
         claimed.add(key);
@@ -232,11 +241,18 @@ final class HeldTurns {
 
   void onAnswer(Turns.Answer answer) {
     boolean hasReportedWait = !blockers.isEmpty() && !held.isEmpty();
-    endClaim().keys().forEach(busy::remove);
+    Turns.Claim claim = endClaim();
+    claim.keys().forEach(busy::remove);
     busy.addAll(answer.busy());
-    forget(answer.busy());
+    // A failed upgrade leaves the share.
+    forget(answer.busy().stream().filter(key -> !isShared(key)).toList());
     wasIgnored |= answer.isEmpty();
     for (Key key : answer.granted()) {
+      if (!claim.terms().isShared()) {
+        shared.remove(key);
+      } else if (!holdsFirmly(key)) {
+        shared.add(key);
+      }
       heldBytes += held.add(key) ? Turns.sizeBytes(key) : 0;
       if (isFirm) {
         revocable.remove(key);
@@ -295,6 +311,7 @@ final class HeldTurns {
       heldBytes -= held.remove(key) ? Turns.sizeBytes(key) : 0;
       revocable.remove(key);
       requested.remove(key);
+      shared.remove(key);
     }
   }
 
@@ -303,12 +320,14 @@ final class HeldTurns {
     List<Key> keys = List.copyOf(held);
     List<Key> wereRevocable = List.copyOf(revocable);
     List<Key> wereRequested = List.copyOf(requested);
+    List<Key> wereShared = List.copyOf(shared);
     long bytes = heldBytes;
     release(keys);
     txn = other.firstAttempt();
     held.addAll(keys);
     revocable.addAll(wereRevocable);
     requested.addAll(wereRequested);
+    shared.addAll(wereShared);
     heldBytes = bytes;
     send(List.of(), 1);
   }
@@ -378,7 +397,8 @@ final class HeldTurns {
             Stream.concat(held.stream(), taken.stream()).toList(),
             others,
             isFirm,
-            blockers);
+            blockers,
+            sharedNow());
     RequestRegistry requests = session.requests();
     Arrays.stream(requests.endpoints().forTurns(timers.nowMicros()))
         .limit(copies)
@@ -386,5 +406,16 @@ final class HeldTurns {
             endpoint ->
                 requests.send(
                     endpoint, new ClientMessage.KeepTurns(requests.nextNumber(), statement)));
+  }
+
+  /// Returns the shared keys, given what the pending claim has taken.
+  private List<Key> sharedNow() {
+    var keys = new TreeSet<>(shared);
+    if (pending.filter(waiting -> waiting.claim().terms().isShared()).isPresent()) {
+      keys.addAll(taken);
+    } else {
+      taken.forEach(keys::remove);
+    }
+    return List.copyOf(keys);
   }
 }

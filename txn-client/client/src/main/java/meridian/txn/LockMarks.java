@@ -3,6 +3,7 @@ package meridian.txn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,9 @@ import meridian.txn.ClientMessage.ShardRead;
 /// checks the single marks, and the commit is repeated. A wider deletion would fail the holders of
 /// other rows, so a commit deletes blocks, and finally the group, only if nothing else fits.
 ///
+/// Holders of a shared lock must not fail each other. They delete the same marks, but read *twins*
+/// of them in a group of their own, which only exclusive holders delete (rule L24).
+///
 /// The reads are kept outside the [TxnBuffer]: [CommitRetry] compares rows, and would miss the
 /// deletion of an absent key. [#refresh] compares timestamps instead.
 final class LockMarks {
@@ -57,12 +61,19 @@ final class LockMarks {
   /// Each lock needs at most three keys of a round trip.
   private static final int LOCKS_PER_ROUND = Rereading.RANGES_PER_ROUND / 3;
 
+  /// The byte that follows the group in the twin of a mark.
+  private static final byte TWIN = (byte) 0xff;
+
   /// The reads and writes of a commit.
   record Commit(List<ShardRead> reads, List<Write> writes) {}
 
   private static final class Lock {
     final Key row;
+    final boolean isShared;
+
+    /// The keys that the holder reads, which are twins if the lock is shared.
     final Key group;
+
     final Key block;
     final Key mark;
 
@@ -73,11 +84,33 @@ final class LockMarks {
     /// the lock.
     Timestamp settled = Timestamp.ZERO;
 
-    Lock(Key row, Key group) {
+    Lock(Key row, Key ofTable, boolean isShared) {
       this.row = row;
-      this.group = group;
-      this.mark = markOf(row, group);
+      this.isShared = isShared;
+      Key own = markOf(row, ofTable);
+      this.group = isShared ? twin(ofTable, ofTable) : ofTable;
+      this.mark = isShared ? twin(own, ofTable) : own;
       this.block = prefix(mark, Math.max(group.size(), mark.size() - 1));
+    }
+
+    private static Key twin(Key key, Key group) {
+      return Key.wrap(
+          ByteBuffer.allocate(key.size() + 1)
+              .put(group.unsafeBytes())
+              .put(TWIN)
+              .put(key.unsafeBytes(), group.size(), key.size() - group.size())
+              .array());
+    }
+
+    /// Returns the key that exclusive holders read in place of one that this holder reads.
+    Key forExclusive(Key key) {
+      return isShared
+          ? Key.wrap(
+              ByteBuffer.allocate(key.size() - 1)
+                  .put(group.unsafeBytes(), 0, group.size() - 1)
+                  .put(key.unsafeBytes(), group.size(), key.size() - group.size())
+                  .array())
+          : key;
     }
 
     private static Key markOf(Key row, Key group) {
@@ -114,7 +147,11 @@ final class LockMarks {
   private final List<Lock> locks = new ArrayList<>();
 
   private final Set<Key> rows = new TreeSet<>();
+  private final Set<Key> sharedRows = new TreeSet<>();
   private boolean isCoarse;
+
+  /// The deletions for which a commit must keep room, in case its single twins do not fit.
+  private List<Write> twinGroups = List.of();
 
   /// Whether the last commit had no room for single marks.
   private boolean isWidened;
@@ -126,9 +163,9 @@ final class LockMarks {
     this.attempt = attempt;
   }
 
-  void add(Key row, Key group) {
-    if (rows.add(row)) {
-      locks.add(new Lock(row, group));
+  void add(Key row, Key group, boolean isShared) {
+    if (!rows.contains(row) && (isShared ? sharedRows : rows).add(row)) {
+      locks.add(new Lock(row, group, isShared));
     }
   }
 
@@ -139,7 +176,8 @@ final class LockMarks {
   /// Removes all locks but the oldest `size`.
   void truncate(int size) {
     while (locks.size() > size) {
-      rows.remove(locks.removeLast().row);
+      Lock last = locks.removeLast();
+      (last.isShared ? sharedRows : rows).remove(last.row);
     }
   }
 
@@ -279,6 +317,33 @@ final class LockMarks {
 
   /// Returns the most precise marks for which the commit has room.
   private Commit marks() {
+    twinGroups = twins(locks, lock -> lock.group);
+    Commit own = marksBesideTwinGroups();
+    List<Write> exact =
+        isCoarse
+            ? twinGroups
+            : byBlock().stream()
+                .flatMap(
+                    members ->
+                        twins(members, lock -> isFull(members) ? lock.block : lock.mark).stream())
+                .toList();
+    List<Write> all = Stream.concat(own.writes().stream(), exact.stream()).toList();
+    return new Commit(
+        own.reads(), attempt.buffer().hasRoomFor(own.reads(), all) ? all : withTwinGroups(own));
+  }
+
+  private List<Write> withTwinGroups(Commit marks) {
+    return Stream.concat(marks.writes().stream(), twinGroups.stream()).toList();
+  }
+
+  /// Returns the deletions that make exclusive locks known to the holders of shared ones.
+  private List<Write> twins(List<Lock> some, Function<Lock, Key> key) {
+    return deletions(
+        some.stream().filter(lock -> !lock.isShared).toList(),
+        lock -> Lock.twin(key.apply(lock), lock.group));
+  }
+
+  private Commit marksBesideTwinGroups() {
     if (isCoarse) {
       return new Commit(readsByPrefix(0), deletions(locks, lock -> lock.group));
     }
@@ -317,12 +382,20 @@ final class LockMarks {
 
   /// Returns the blocks, the fullest first.
   private List<Block> blocks() {
-    Map<Key, List<Lock>> members = new LinkedHashMap<>();
-    locks.forEach(lock -> members.computeIfAbsent(lock.block, key -> new ArrayList<>()).add(lock));
-    return members.values().stream()
+    return byBlock().stream()
         .sorted(Comparator.<List<Lock>>comparingInt(List::size).reversed())
         .map(this::block)
         .toList();
+  }
+
+  private Collection<List<Lock>> byBlock() {
+    Map<Key, List<Lock>> members = new LinkedHashMap<>();
+    locks.forEach(lock -> members.computeIfAbsent(lock.block, key -> new ArrayList<>()).add(lock));
+    return members.values();
+  }
+
+  private static boolean isFull(List<Lock> members) {
+    return members.size() >= BLOCK_MARKS;
   }
 
   private Block block(List<Lock> members) {
@@ -331,15 +404,15 @@ final class LockMarks {
     var whole =
         new Commit(
             reads(members, isOwn, (lock, key) -> lock.block),
-            singles.size() > 1 ? List.of(new Write.Delete(members.getFirst().block)) : singles);
+            singles.size() > 1 ? deletions(members, lock -> lock.block) : singles);
     // A full block includes no other row, so single marks would only slow the commit.
-    return members.size() >= BLOCK_MARKS
+    return isFull(members)
         ? new Block(whole, whole)
         : new Block(new Commit(reads(members, isOwn, (lock, key) -> key), singles), whole);
   }
 
   private boolean fits(Commit marks) {
-    return attempt.buffer().hasRoomFor(marks.reads(), marks.writes());
+    return attempt.buffer().hasRoomFor(marks.reads(), withTwinGroups(marks));
   }
 
   /// Searches commits that shrink from number 1 to `last`, and returns the last if none fits.
@@ -390,7 +463,7 @@ final class LockMarks {
     return some.stream()
         .filter(lock -> !attempt.buffer().isWritten(lock.row))
         .filter(lock -> !wasDenied || attempt.run().turns().held().contains(lock.row))
-        .map(key)
+        .map(lock -> lock.forExclusive(key.apply(lock)))
         .distinct()
         .<Write>map(Write.Delete::new)
         .toList();

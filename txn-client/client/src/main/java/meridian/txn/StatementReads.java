@@ -246,8 +246,8 @@ public final class StatementReads {
   /// Makes the commit conflict with other holders of the rows' locks; see [LockMarks].
   ///
   /// @param group gives the prefix of a row's mark
-  public void mark(Collection<Key> rows, UnaryOperator<Key> group) {
-    rows.forEach(row -> attempt.marks().add(row, group.apply(row)));
+  public void mark(Collection<Key> rows, UnaryOperator<Key> group, boolean isShared) {
+    rows.forEach(row -> attempt.marks().add(row, group.apply(row), isShared));
   }
 
   /// Drops the marks of this statement and all later ones.
@@ -314,6 +314,11 @@ public final class StatementReads {
   /// Whether a key is held, and no waiter can have taken it over.
   public boolean holdsFirmly(Key key) {
     return run.turns().holdsFirmly(key);
+  }
+
+  /// Whether a key is held, but other transactions may hold it too.
+  public boolean isShared(Key key) {
+    return run.turns().isShared(key);
   }
 
   /// Whether the statement's last claim of a key has found it locked by another transaction.

@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.TxnId;
 
-/// The contents of the messages about turns. A *turn* is an advisory, exclusive lock on a key,
-/// which the shard's leader keeps in memory. It saves a transaction from losing a conflict, but the
-/// commit is validated as if there were none (rule L10).
+/// The contents of the messages about turns. A *turn* is an advisory lock on a key, which the
+/// shard's leader keeps in memory. It saves a transaction from losing a conflict, but the commit is
+/// validated as if there were none (rule L10).
 public final class Turns {
   /// The interval at which a client renews its turns, and a leader reports a continuing wait.
   public static final long RENEWAL_MICROS = 300_000;
@@ -38,13 +38,15 @@ public final class Turns {
   ///   claim takes the turn over if neither transaction is firm, and otherwise gives up
   /// @param isFirm whether the application relies on the lock, so that no waiter may take it over
   /// @param isOnlyIfNear whether to omit the claim if it would cost a round trip to another region
-  public record Terms(int takeMax, long patienceMicros, boolean isFirm, boolean isOnlyIfNear) {
+  /// @param isShared whether other claims with such terms may hold the keys too (rule L24)
+  public record Terms(
+      int takeMax, long patienceMicros, boolean isFirm, boolean isOnlyIfNear, boolean isShared) {
     /// The terms of a lock that the application has asked for.
-    public static final Terms FIRM = new Terms(0, 0, true, false);
+    public static final Terms FIRM = new Terms(0, 0, true, false, false);
 
     /// The terms of a lock that the application does not know of. Its wait is bounded, because the
     /// waiting thread may be the one that would end the holder's transaction.
-    public static final Terms IMPLICIT = new Terms(0, 5_000_000, false, false);
+    public static final Terms IMPLICIT = new Terms(0, 5_000_000, false, false, false);
 
     public boolean waits() {
       return takeMax == 0;
@@ -52,15 +54,19 @@ public final class Turns {
 
     /// Returns terms that take up to `count` free keys without waiting.
     public Terms takingFree(int count) {
-      return new Terms(count, patienceMicros, isFirm, isOnlyIfNear);
+      return new Terms(count, patienceMicros, isFirm, isOnlyIfNear, isShared);
     }
 
     public Terms withPatience(long micros) {
-      return new Terms(takeMax, micros, isFirm, isOnlyIfNear);
+      return new Terms(takeMax, micros, isFirm, isOnlyIfNear, isShared);
     }
 
     public Terms onlyIfNear(boolean on) {
-      return new Terms(takeMax, patienceMicros, isFirm, on);
+      return new Terms(takeMax, patienceMicros, isFirm, on, isShared);
+    }
+
+    public Terms shared(boolean on) {
+      return new Terms(takeMax, patienceMicros, isFirm, isOnlyIfNear, on);
     }
   }
 
@@ -122,10 +128,18 @@ public final class Turns {
   ///
   /// @param others awaited and released keys, whose shards must get this statement too
   /// @param blockers the transactions that it waits for, as in [Wait]
+  /// @param shared those held keys that other transactions may hold too
   public record Renewal(
-      TxnId txn, int step, List<Key> held, List<Key> others, boolean isFirm, List<TxnId> blockers) {
+      TxnId txn,
+      int step,
+      List<Key> held,
+      List<Key> others,
+      boolean isFirm,
+      List<TxnId> blockers,
+      List<Key> shared) {
     public Renewal {
       held = List.copyOf(held);
+      shared = List.copyOf(shared);
       others = List.copyOf(others);
       blockers = List.copyOf(blockers);
     }

@@ -2,6 +2,7 @@ package meridian.wire;
 
 import java.util.List;
 import meridian.model.Key;
+import meridian.model.TxnId;
 import meridian.txn.Turns;
 
 /// Encodes and decodes the messages of `model.proto` that concern turns.
@@ -17,15 +18,16 @@ public final class TurnCodec {
     out.flag(6, claim.terms().isFirm());
     out.flag(7, claim.terms().isOnlyIfNear());
     out.flag(8, claim.holdsTurns());
+    out.flag(9, claim.terms().isShared());
   }
 
   public static Turns.Claim claim(WireReader in) throws BadMessage {
-    return new Turns.Claim(
-        in.message(1, ModelCodec::txnId),
-        in.smallNatural(2),
-        keys(in, 3),
-        new Turns.Terms(in.smallNatural(4), in.natural(5), in.flag(6), in.flag(7)),
-        in.flag(8));
+    TxnId txn = in.message(1, ModelCodec::txnId);
+    int step = in.smallNatural(2);
+    List<Key> keys = keys(in, 3);
+    var terms = new Turns.Terms(in.smallNatural(4), in.natural(5), in.flag(6), in.flag(7), false);
+    boolean holdsTurns = in.flag(8);
+    return new Turns.Claim(txn, step, keys, terms.shared(in.flag(9)), holdsTurns);
   }
 
   /// Writes nothing for the answer to a read without a claim.
@@ -64,6 +66,7 @@ public final class TurnCodec {
     keys(out, 4, renewal.others());
     out.flag(5, renewal.isFirm());
     out.list(6, renewal.blockers(), ModelCodec::txnId);
+    keys(out, 7, renewal.shared());
   }
 
   public static Turns.Renewal renewal(WireReader in) throws BadMessage {
@@ -73,7 +76,8 @@ public final class TurnCodec {
         keys(in, 3),
         keys(in, 4),
         in.flag(5),
-        in.list(6, ModelCodec::txnId));
+        in.list(6, ModelCodec::txnId),
+        keys(in, 7));
   }
 
   private static void keys(WireWriter out, int field, List<Key> keys) {

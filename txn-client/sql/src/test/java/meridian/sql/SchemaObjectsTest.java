@@ -28,6 +28,7 @@ import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.dump.Dump;
 import meridian.sql.engine.recorded.RestoredTable;
 import meridian.sql.engine.session.Session;
+import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -215,6 +216,38 @@ class SchemaObjectsTest extends Cases {
             });
     assertTrue(catalog().schema("other").isPresent());
     fails("23505", "one_open", "insert into app.job(name) values ('a'), ('A')");
+  }
+
+  @Test
+  void aRestoredPartitionKeepsItsKeysAndTypesAndCanBeAttached() throws SQLException {
+    String parent =
+        "create table whole(id int primary key deferrable, at positive) partition by range (id)";
+    run(
+        "create type spot as (x int, y int)",
+        "create domain positive as spot check ((value).x > 0)",
+        parent,
+        "create table part partition of whole for values from (0) to (9)");
+    Catalog source = catalog();
+    assertEquals(
+        "0A000",
+        assertThrows(
+                SqlError.class,
+                () -> new RestoredTable(source, source.table("whole").orElseThrow(), "whole", true))
+            .state());
+    var saved = new RestoredTable(source, source.table("part").orElseThrow(), "part", true);
+    run("drop table whole", "drop type spot cascade");
+    Catalog empty = catalog();
+    local
+        .database()
+        .withReservedKeys()
+        .transact(
+            tx -> {
+              saved.addTo(empty, empty.numberLast() + 1).write(tx, empty);
+            });
+    run("insert into part values (1, (1, 1)), (2, (2, 2))", "update part set id = 3 - id");
+    fails("23514", "positive", "insert into part values (3, (0, 0))");
+    run(parent, "alter table whole attach partition part for values from (0) to (9)");
+    fails("23505", "part_pkey", "insert into whole values (1, null)");
   }
 
   @Test

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.routing.Router;
@@ -57,6 +58,7 @@ public final class TurnRouter {
         .held()
         .forEach(key -> held.computeIfAbsent(map.owner(key).id(), _ -> new ArrayList<>()).add(key));
     renewal.others().forEach(key -> held.putIfAbsent(map.owner(key).id(), List.of()));
+    var shared = new TreeSet<>(renewal.shared());
     held.forEach(
         (shard, keys) -> {
           var part =
@@ -66,7 +68,8 @@ public final class TurnRouter {
                   keys,
                   List.of(),
                   renewal.isFirm(),
-                  renewal.blockers());
+                  renewal.blockers(),
+                  keys.stream().filter(shared::contains).toList());
           // A new member can lead before the map lists it.
           Stream.concat(router.replicas(shard).stream(), Stream.of(router.leader(shard)))
               .distinct()

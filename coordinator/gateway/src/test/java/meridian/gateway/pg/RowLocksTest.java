@@ -554,7 +554,7 @@ class RowLocksTest {
                 List.of(
                         INCREMENT,
                         "select v from t where k = 0 for update",
-                        "select v from t where k = 0 for share")
+                        "select v from t where k = 0 for no key update")
                     .get(round % 3),
                 "insert into job select " + (10 * client + round) + ", count(*), 0 from job"));
     assertEquals("40", rows(first, "select count(distinct rank) from job"));

@@ -77,7 +77,13 @@ final class TurnFaults {
               new ParticipantMessage.RenewTurns(
                   m.shard(),
                   new Turns.Renewal(
-                      claim.txn(), claim.step() + 1, List.of(), List.of(), false, List.of()));
+                      claim.txn(),
+                      claim.step() + 1,
+                      List.of(),
+                      List.of(),
+                      false,
+                      List.of(),
+                      List.of()));
           case DUPLICATED ->
               withClaim(
                   m,

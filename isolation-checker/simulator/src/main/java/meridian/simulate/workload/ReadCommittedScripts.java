@@ -76,7 +76,8 @@ final class ReadCommittedScripts {
     return switch (chance.percent(25) ? Promise.FRESHNESS : promise) {
       case EXCLUSION -> {
         Sql pause = readMeter(0, METER_READS.getFirst());
-        Sql book = book(scripts, chance.pick(LOCKS));
+        String lock = chance.pick(LOCKS);
+        Sql book = scripts % 4 == 0 ? countTwice(scripts, pause) : book(scripts, lock);
         yield chance.percent(80)
             ? atReadCommitted(together(List.of(book, pause, pause, pause)))
             : together(List.of(book));
@@ -96,6 +97,19 @@ final class ReadCommittedScripts {
     return sql -> {
       if (!sql.execute(lock).isEmpty()) {
         sql.execute("insert into booking select " + id + ", count(*) from booking");
+      }
+    };
+  }
+
+  /// A shared lock of the room excludes bookings. If one gets in, this books a seat twice, so that
+  /// the check fails unless the commit does.
+  private static Sql countTwice(int id, Sql pause) {
+    return sql -> {
+      sql.execute("select id from room where id = 1 for share");
+      List<String> before = sql.execute("select count(*) from booking");
+      pause.run(sql);
+      if (!sql.execute("select count(*) from booking").equals(before)) {
+        sql.execute("insert into booking values (%d, -1), (-%d, -1)".formatted(id, id));
       }
     };
   }

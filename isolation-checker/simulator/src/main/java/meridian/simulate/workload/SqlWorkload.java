@@ -108,7 +108,7 @@ public final class SqlWorkload implements Workload {
       List.of(
           "select v from roamer where k = %d",
           "select v from roamer where alias = -%d",
-          "select v from roamer where alias = -%d for update");
+          "select v from roamer where alias = -%d for share");
   private static final List<String> CHANGES =
       List.of(
           "insert into parent values (%d, %d) on conflict (id) do update set tag = excluded.tag",

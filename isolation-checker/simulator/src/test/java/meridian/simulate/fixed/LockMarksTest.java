@@ -38,9 +38,17 @@ class LockMarksTest {
     return mark(new SteppedTxn(cluster, 0), rows);
   }
 
+  private SteppedTxn share(List<Key> rows) {
+    return mark(new SteppedTxn(cluster, 0), rows, true);
+  }
+
   private SteppedTxn mark(SteppedTxn txn, List<Key> rows) {
+    return mark(txn, rows, false);
+  }
+
+  private SteppedTxn mark(SteppedTxn txn, List<Key> rows, boolean isShared) {
     StatementReads statement = txn.attempt.beginStatement();
-    statement.mark(rows, _ -> GROUP);
+    statement.mark(rows, _ -> GROUP, isShared);
     statement.readMarks(_ -> {});
     cluster.run(SECONDS);
     return txn;
@@ -59,6 +67,34 @@ class LockMarksTest {
     assertFalse(second.commits(OTHER));
     assertTrue(bystander.commits(OTHER));
     assertTrue(hold(List.of(A)).commits(OTHER));
+  }
+
+  @Test
+  void sharersExcludeOnlyExclusiveHolders() {
+    SteppedTxn first = share(List.of(A));
+    SteppedTxn second = share(List.of(A));
+    SteppedTxn exclusive = hold(List.of(A));
+    assertTrue(first.commits(OTHER));
+    assertTrue(second.commits(OTHER));
+    assertFalse(exclusive.commits(OTHER));
+
+    SteppedTxn late = share(List.of(A));
+    SteppedTxn bystander = share(List.of(Z));
+    assertTrue(hold(List.of(A)).commits(OTHER));
+    assertFalse(late.commits(OTHER));
+    assertTrue(bystander.commits(OTHER));
+  }
+
+  @Test
+  void aFullTransactionExcludesTheOtherMode() {
+    List<Key> rows = IntStream.range(0, 200).mapToObj(n -> Key.utf8(n + " row")).toList();
+    SteppedTxn sharer = share(rows.subList(7, 8));
+    assertTrue(fill(hold(rows)).commits(OTHER));
+    assertFalse(sharer.commits(OTHER));
+
+    SteppedTxn exclusive = hold(rows.subList(7, 8));
+    assertTrue(fill(share(rows)).commits(OTHER));
+    assertFalse(exclusive.commits(OTHER));
   }
 
   @Test
@@ -162,7 +198,7 @@ class LockMarksTest {
     List<Key> rows = IntStream.range(0, 20_000).mapToObj(n -> Key.utf8(n + " row")).toList();
     var large = new SteppedTxn(cluster, 0);
     StatementReads statement = large.attempt.beginStatement();
-    statement.mark(rows, _ -> GROUP);
+    statement.mark(rows, _ -> GROUP, false);
     List<CallbackResult<Boolean>> answers = new ArrayList<>();
     statement.readMarks(answers::add);
     // The scan needs 20 round trips of 80 ms.

@@ -193,7 +193,7 @@ class ExplicitLocksTest {
           """
           before | perform 1 from room where id = new.room for update               | 1
           after  | perform 1 from room where id = new.room for update               | 2
-          before | perform 1 from (select * from room) r for share                  | 1
+          before | perform 1 from (select * from room) r for no key update          | 1
           before | update room set seats = seats where id = new.room                | 1
           before | perform count(*) from booking; perform pg_advisory_xact_lock(1)  | 1
           """)

@@ -58,7 +58,7 @@ public sealed interface Query {
     }
   }
 
-  /// The locking clause with the strength FOR UPDATE, and the tables after its OF.
+  /// The locking clause with the strength FOR UPDATE or FOR SHARE, and the tables after its OF.
   record Lock(String sql, List<String> tables) {
     public static final Lock NONE = new Lock("", List.of());
 

@@ -288,14 +288,15 @@ final class QueryParser {
     return Optional.of(new Query.Limit(count, !in.expectAny("ONLY", "WITH TIES").equals("ONLY")));
   }
 
-  /// Reads the locking clauses. Every strength is FOR UPDATE.
+  /// Reads the locking clauses. The strongest applies to all their tables.
   private Query.Lock lock() {
     var tables = new ArrayList<String>();
     boolean locksAll = false;
     in.takeAny("FOR READ ONLY", "FOR FETCH ONLY");
     String lock = "";
+    boolean isShared = true;
     while (in.take("FOR")) {
-      in.expectAny("UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE");
+      isShared &= in.expectAny("UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE").endsWith("SHARE");
       if (in.take("OF")) {
         tables.addAll(in.list(() -> in.qualifiedName().getLast()));
       } else {
@@ -310,6 +311,7 @@ final class QueryParser {
       }
       lock = clause;
     }
-    return new Query.Lock(lock, locksAll ? List.of() : tables);
+    return new Query.Lock(
+        isShared ? lock.replace("UPDATE", "SHARE") : lock, locksAll ? List.of() : tables);
   }
 }

@@ -29,7 +29,11 @@ final class Locking {
   /// How many tables it locks, including those that subqueries lock below their own LIMIT.
   private int lockedTables;
 
-  private Locking(Binder binder, List<Scalar> exempt, Relation.Lock.Waiting waiting) {
+  private boolean isShared;
+
+  private Locking(
+      Binder binder, List<Scalar> exempt, Relation.Lock.Waiting waiting, boolean isShared) {
+    this.isShared = isShared;
     this.waiting = waiting;
     this.binder = binder;
     this.exempt = exempt;
@@ -48,7 +52,7 @@ final class Locking {
             .filter(source -> !clause.tables().contains(source.name().getLast()))
             .flatMap(source -> source.wholeRow().stream())
             .toList();
-    var locking = new Locking(binder, exempt, waiting(clause));
+    var locking = new Locking(binder, exempt, waiting(clause), clause.sql().contains("FOR SHARE"));
     Relation locked = locking.lock(rows);
     if (locking.lockedTables < clause.tables().stream().distinct().count()) {
       throw SqlError.unsupported("FOR UPDATE OF something other than a table", "name only tables");
@@ -60,20 +64,20 @@ final class Locking {
     Relation versioned = withVersions(rows);
     return tables.isEmpty()
         ? versioned
-        : new Relation.Lock(versioned, tables, List.copyOf(versions), waiting);
+        : new Relation.Lock(versioned, tables, List.copyOf(versions), waiting, isShared);
   }
 
   /// As in PostgreSQL, a subquery locks its rows before it counts them, so that a row which it
   /// skips makes room for the next.
   private Relation lockBelow(Relation.Limit limit) {
-    var inner = new Locking(binder, exempt, waiting);
+    var inner = new Locking(binder, exempt, waiting, isShared);
     Relation locked = limit.mapInputs(inner::lock);
     lockedTables += inner.lockedTables;
     return locked;
   }
 
   private static Relation.Lock.Waiting waiting(Query.Lock clause) {
-    return switch (clause.sql().replace("FOR UPDATE", "").strip()) {
+    return switch (clause.sql().replaceFirst("FOR (UPDATE|SHARE)", "").strip()) {
       case "" -> Relation.Lock.Waiting.WAIT;
       case "NOWAIT" -> Relation.Lock.Waiting.NOWAIT;
       case "SKIP LOCKED" -> Relation.Lock.Waiting.SKIP_LOCKED;
@@ -121,6 +125,7 @@ final class Locking {
           throw SqlError.unsupported(
               "FOR UPDATE of a subquery that waits for its locks in another way", "use one clause");
         }
+        isShared &= own.isShared();
         yield withVersions(own.input());
       }
       case Relation.Filter _, Relation.Sort _ -> relation.mapInputs(this::withVersions);

@@ -15,7 +15,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
-/// Implements FOR UPDATE. It locks only the rows that it returns, a batch at a time.
+/// Implements FOR UPDATE and FOR SHARE. It locks only the rows that it returns, a batch at a time.
 final class LockOperator implements Operator {
   /// How many rows beyond those that are wanted SKIP LOCKED considers at a time.
   private static final int SPARE_CANDIDATES = 24;
@@ -24,12 +24,14 @@ final class LockOperator implements Operator {
   private final List<KeyValueTable> tables;
   private final Evaluator[] versions;
   private final Relation.Lock.Waiting waiting;
+  private final boolean isShared;
 
   LockOperator(Compiler compiler, Relation.Lock lock) {
     this.input = compiler.compile(lock.input());
     this.tables = lock.tables().stream().map(KeyValueTable.class::cast).toList();
     this.versions = compiler.over(lock.input()).compile(lock.versions());
     this.waiting = lock.waiting();
+    this.isShared = lock.isShared();
   }
 
   @Override
@@ -37,7 +39,7 @@ final class LockOperator implements Operator {
     Storage storage = ((StorageContext) frame.context()).storage();
     if (storage.isReadOnly()) {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
-          "cannot execute SELECT FOR UPDATE in a read-only transaction");
+          "cannot execute SELECT FOR %s in a read-only transaction", isShared ? "SHARE" : "UPDATE");
     }
     if (storage.isLarge()) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
@@ -48,16 +50,20 @@ final class LockOperator implements Operator {
             .locks()
             .orElseThrow(
                 () -> SqlError.unsupported("FOR UPDATE in a schema change", "lock the rows first"));
-    locks.expect(waiting, tables.stream().flatMap(table -> table.leaves().stream()).toList());
+    // The servers and drivers of release 0.5.0 know only exclusive locks.
+    boolean shares = isShared && storage.isUpgraded();
+    locks.expect(
+        waiting, shares, tables.stream().flatMap(table -> table.leaves().stream()).toList());
     Batches rows = input.open(frame);
     if (waiting == Relation.Lock.Waiting.SKIP_LOCKED) {
       var candidates = new ArrayList<@Nullable Object[]>();
-      return max -> nextFree(max, rows, candidates, locks, frame);
+      return max -> nextFree(max, rows, candidates, locks, shares, frame);
     }
     return max -> {
       List<@Nullable Object[]> batch = rows.next(max);
       locks.lock(
           batch.stream().flatMap(row -> keys(row, frame).stream()).toList(),
+          shares,
           waiting == Relation.Lock.Waiting.WAIT);
       return batch;
     };
@@ -65,7 +71,12 @@ final class LockOperator implements Operator {
 
   /// @param candidates the rows that have been read, but neither returned nor skipped
   private List<@Nullable Object[]> nextFree(
-      int max, Batches rows, List<@Nullable Object[]> candidates, RowLocks locks, Frame frame) {
+      int max,
+      Batches rows,
+      List<@Nullable Object[]> candidates,
+      RowLocks locks,
+      boolean shares,
+      Frame frame) {
     while (true) {
       if (candidates.size() < max) {
         candidates.addAll(rows.next(Math.min(Batches.SIZE, max) + SPARE_CANDIDATES));
@@ -74,7 +85,7 @@ final class LockOperator implements Operator {
         return List.of();
       }
       List<Integer> locked =
-          locks.lockFree(candidates.stream().map(row -> keys(row, frame)).toList(), max);
+          locks.lockFree(candidates.stream().map(row -> keys(row, frame)).toList(), shares, max);
       List<@Nullable Object[]> batch = locked.stream().map(candidates::get).toList();
       candidates.subList(0, locked.size() < max ? candidates.size() : locked.getLast() + 1).clear();
       if (!batch.isEmpty()) {

@@ -39,7 +39,7 @@ record FirstRows(double wanted) {
 
   private Optional<Relation> sorted(Relation relation) {
     return switch (relation) {
-      case Relation.Lock(var input, _, _, _) ->
+      case Relation.Lock(var input, _, _, _, _) ->
           sorted(input).map(plan -> relation.mapInputs(_ -> plan));
       case Relation.Project(var input, _) ->
           sorted(input).map(plan -> relation.mapInputs(_ -> plan));

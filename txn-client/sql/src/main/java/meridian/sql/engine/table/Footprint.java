@@ -24,6 +24,9 @@ final class Footprint {
   /// The rows that a query has selected for update.
   final Set<Key> selectedRows = new LinkedHashSet<>();
 
+  /// Those of them whose locks need not be exclusive.
+  final Set<Key> sharedRows = new HashSet<>();
+
   /// The keys that it has written, except in blocks that it has rolled back.
   final Set<Key> written;
 

@@ -27,6 +27,9 @@ final class LockClaims {
   /// The keys that the application has asked to lock. The statement fails without one (rule L22).
   private final Set<Key> requested = new HashSet<>();
 
+  /// The requested keys for which a shared lock is enough.
+  private final Set<Key> shared = new HashSet<>();
+
   private final List<Key> changed = new ArrayList<>();
 
   LockClaims(StatementScope scope, Function<Key, String> tableName) {
@@ -39,9 +42,10 @@ final class LockClaims {
     return waived.contains(key)
         || scope.query(
             reads ->
-                requested.contains(key)
-                    ? reads.holdsFirmly(key)
-                    : reads.holds(key) || reads.hasAwaited(key));
+                (shared.contains(key) || !reads.isShared(key))
+                    && (requested.contains(key)
+                        ? reads.holdsFirmly(key)
+                        : reads.holds(key) || reads.hasAwaited(key)));
   }
 
   boolean isBusy(Key key) {
@@ -57,10 +61,25 @@ final class LockClaims {
   }
 
   /// Declares that the application asks for the locks of keys, if the statement takes them.
-  void request(Collection<Key> keys) {
+  void request(Collection<Key> keys, boolean shares) {
+    if (shares) {
+      // The lock of an earlier write must stay exclusive.
+      keys.stream()
+          .filter(
+              key ->
+                  !requested.contains(key)
+                      && scope.query(reads -> !reads.holds(key) || reads.isShared(key)))
+          .forEach(shared::add);
+    } else {
+      needExclusively(keys);
+    }
     keys.stream().filter(requested::add).forEach(waived::remove);
     // These are preferred to the locks of written rows, if the transaction cannot hold both.
     scope.run(reads -> reads.makeRoom(new HashSet<>(keys)));
+  }
+
+  void needExclusively(Collection<Key> keys) {
+    keys.forEach(shared::remove);
   }
 
   /// Waits for keys.
@@ -126,6 +145,16 @@ final class LockClaims {
   }
 
   private LockResult.End lock(List<Key> keys, Turns.Terms terms, Duration timeout) {
+    List<Key> sharing = keys.stream().filter(shared::contains).toList();
+    LockResult.End end =
+        claim(keys.stream().filter(key -> !shared.contains(key)).toList(), terms, timeout);
+    return end == LockResult.End.ANSWERED ? claim(sharing, terms.shared(true), timeout) : end;
+  }
+
+  private LockResult.End claim(List<Key> keys, Turns.Terms terms, Duration timeout) {
+    if (keys.isEmpty()) {
+      return LockResult.End.ANSWERED;
+    }
     LockResult result = scope.lock(keys, terms, timeout);
     result.changed().stream().filter(this::isSettled).forEach(changed::add);
     return result.end();

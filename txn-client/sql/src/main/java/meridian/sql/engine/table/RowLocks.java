@@ -99,7 +99,7 @@ public final class RowLocks implements AutoCloseable {
   }
 
   /// Announces a query with FOR UPDATE, before it reads.
-  public void expect(Relation.Lock.Waiting waiting, List<KeyValueTable> tables) {
+  public void expect(Relation.Lock.Waiting waiting, boolean shares, List<KeyValueTable> tables) {
     requireLocking();
     hasSelection = true;
     boolean skips = waiting == Relation.Lock.Waiting.SKIP_LOCKED;
@@ -108,7 +108,7 @@ public final class RowLocks implements AutoCloseable {
     if (skips) {
       scope.run(StatementReads::claimNothingWithReads);
     } else {
-      claimWithReads(Turns.Terms.FIRM);
+      claimWithReads(Turns.Terms.FIRM.shared(shares));
     }
   }
 
@@ -122,23 +122,23 @@ public final class RowLocks implements AutoCloseable {
   /// Locks the rows of a query.
   ///
   /// @throws Rerun if one of them has changed
-  public void lock(List<Key> keys, boolean waits) {
-    claims.request(keys);
+  public void lock(List<Key> keys, boolean shares, boolean waits) {
+    claims.request(keys, shares);
     if (waits) {
       claims.await(
           new TreeSet<>(keys), footprint.selectedRows, Turns.Terms.FIRM, isolation.lockTimeout());
     } else {
       claims.takeAll(keys);
     }
-    select(keys);
+    select(keys, shares);
   }
 
   /// Locks the first `count` candidates of which no other transaction has locked a part, and
   /// returns their indexes.
   ///
   /// @param candidates the keys of the rows that are joined in each
-  public List<Integer> lockFree(List<List<Key>> candidates, int count) {
-    claims.request(candidates.stream().flatMap(List::stream).toList());
+  public List<Integer> lockFree(List<List<Key>> candidates, boolean shares, int count) {
+    claims.request(candidates.stream().flatMap(List::stream).toList(), shares);
     while (true) {
       List<Integer> free =
           IntStream.range(0, candidates.size())
@@ -148,7 +148,7 @@ public final class RowLocks implements AutoCloseable {
       List<Integer> first = free.subList(0, Math.min(count, free.size()));
       int missing = claims.unsettled(keysOf(candidates, first)).size();
       if (missing == 0) {
-        select(keysOf(candidates, first));
+        select(keysOf(candidates, first), shares);
         return first;
       }
       claims.takeFree(keysOf(candidates, free), missing);
@@ -159,7 +159,14 @@ public final class RowLocks implements AutoCloseable {
     return indexes.stream().flatMap(i -> candidates.get(i).stream()).distinct().toList();
   }
 
-  private void select(List<Key> keys) {
+  private void select(List<Key> keys, boolean shares) {
+    if (shares) {
+      keys.stream()
+          .filter(key -> !footprint.selectedRows.contains(key))
+          .forEach(footprint.sharedRows::add);
+    } else {
+      keys.forEach(footprint.sharedRows::remove);
+    }
     footprint.selectedRows.addAll(keys);
     if (hasLockedChangedRows()) {
       throw new Rerun(Rerun.Cause.ROW_CHANGED);
@@ -181,6 +188,7 @@ public final class RowLocks implements AutoCloseable {
     }
     int before = footprint.changedRows.size();
     T result = change.get();
+    claims.needExclusively(footprint.changedRows);
     var keys = new TreeSet<>(footprint.changedRows);
     keys.addAll(insertsToLock());
     try {
@@ -206,6 +214,7 @@ public final class RowLocks implements AutoCloseable {
     footprint.conceal();
     var keys = new TreeSet<>(footprint.selectedRows);
     if (isolation.locksWrites()) {
+      claims.needExclusively(footprint.changedRows);
       keys.addAll(footprint.changedRows);
       keys.addAll(insertsToLock());
       claims.await(

@@ -167,7 +167,7 @@ public final class Storage {
   }
 
   /// Whether the cluster can no longer be rolled back. Finding that out takes a round trip.
-  boolean isUpgraded() {
+  public boolean isUpgraded() {
     return run.isUpgraded().getAsBoolean();
   }
 

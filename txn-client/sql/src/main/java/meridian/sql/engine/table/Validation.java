@@ -90,7 +90,7 @@ final class Validation {
       precedingRows = rows;
       precedingAdvisoryLocks = advisory;
       scope.run(StatementReads::dropMarks);
-      mark(rows);
+      mark(rows, run);
     }
     if (hasNewLocks || (hasNewTables && (!rows.isEmpty() || advisory > 0))) {
       scope.run(reads -> reads.doubt(range -> isOfRows(range, readByNested::contains)));
@@ -136,9 +136,9 @@ final class Validation {
   /// must notice its commit (rule L17).
   private void markRows(Footprint run, Set<Key> locked) {
     List<Key> unwritten = locked.stream().filter(row -> !run.written.contains(row)).toList();
-    mark(unwritten);
+    mark(unwritten, run);
     if (isolation.isReadCommitted() && !isolation.isWholeTransaction()) {
-      mark(run.changedRows);
+      mark(run.changedRows, run);
       // An explicit lock may also protect what the application reads through other connections.
       if (!unwritten.isEmpty()) {
         scope.readMarks();
@@ -146,11 +146,17 @@ final class Validation {
     }
   }
 
-  private void mark(Collection<Key> rows) {
+  private void mark(Collection<Key> rows, Footprint run) {
     if (!rows.isEmpty()) {
       UnaryOperator<Key> group =
           row -> beside(row, SqlKeyLayout.lockMarks(SqlKeyLayout.tableOf(row).orElseThrow()));
-      scope.run(reads -> reads.mark(rows, group));
+      Predicate<Key> isShared =
+          row -> run.sharedRows.contains(row) && !run.changedRows.contains(row);
+      scope.run(
+          reads -> {
+            reads.mark(rows.stream().filter(isShared.negate()).toList(), group, false);
+            reads.mark(rows.stream().filter(isShared).toList(), group, true);
+          });
     }
   }
 

@@ -188,10 +188,15 @@ public sealed interface Relation {
     }
   }
 
-  /// Locks the stored rows behind each row before it returns the row: FOR UPDATE.
+  /// Locks the stored rows behind each row before it returns the row: FOR UPDATE or SHARE.
   ///
   /// @param versions the column [ChangeableTable#VERSION] of each of the `tables`
-  record Lock(Relation input, List<ChangeableTable> tables, List<Scalar> versions, Waiting waiting)
+  record Lock(
+      Relation input,
+      List<ChangeableTable> tables,
+      List<Scalar> versions,
+      Waiting waiting,
+      boolean isShared)
       implements Relation {
     /// What happens if another transaction has locked a row.
     public enum Waiting {
@@ -236,8 +241,8 @@ public sealed interface Relation {
   default Relation map(UnaryOperator<Relation> input, UnaryOperator<Scalar> scalar) {
     return switch (this) {
       case Shared _, PreviousRound _, Returned _ -> this;
-      case Lock(var from, var tables, var versions, var waiting) ->
-          new Lock(input.apply(from), tables, Scalar.map(versions, scalar), waiting);
+      case Lock(var from, var tables, var versions, var waiting, var isShared) ->
+          new Lock(input.apply(from), tables, Scalar.map(versions, scalar), waiting, isShared);
       case Scan scan -> new Scan(scan.table, scan.columns, scan.positions, scan.access.map(scalar));
       case Values(var columns, var rows) ->
           new Values(columns, rows.stream().map(row -> Scalar.map(row, scalar)).toList());
