@@ -272,6 +272,21 @@ class StagedTransactionTest {
   }
 
   @Test
+  void aLongTransactionWithoutASnapshotCanStillBeValidated() {
+    try (OpenTransaction tx = other.beginUnconfirmed(Duration.ofHours(1))) {
+      for (int i = 0; i < 5; i++) {
+        assertEquals(Optional.empty(), tx.get(key("a" + i)));
+        db.put(key("b"), Value.number(i));
+        db.delete(key("b"));
+        cluster.pass(Limits.TXN_IDLE_MILLIS_MAX / 2);
+      }
+      put(tx, "late", "c");
+      tx.commit();
+    }
+    assertEquals("c=late", other.transact(StagedTransactionTest::contents));
+  }
+
+  @Test
   void aCoordinatorCommitsOnlyOneReceiptForEachShard() {
     client.editRequests(
         request ->
