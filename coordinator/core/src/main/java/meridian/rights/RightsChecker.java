@@ -65,6 +65,11 @@ public final class RightsChecker {
           complaint(user, m.isWrite() ? Right.WRITE : Right.READ, m.ranges(), keys -> keys);
       case ClientMessage.ToStage(_, _, _, StageRequest.Read read, _) ->
           complaint(user, Right.READ, read.ranges(), StageRequest.Range::keys);
+      // Even a request without keys takes a log entry, or one of a shard's few stages.
+      case ClientMessage.ToStage _ when !user.mayReadAny() ->
+          denied(
+              "user %s may not read or write any key: an administrator can allow it"
+                  .formatted(user.name()));
       // Like a transaction's id, that of a stage is known only to its client.
       case ClientMessage.ToStage m -> m.asCommit().flatMap(block -> refusal(user, block));
       case ClientMessage.Execute m -> complaint(user, m.call().footprint());

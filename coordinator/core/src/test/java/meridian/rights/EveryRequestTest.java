@@ -18,6 +18,8 @@ import meridian.model.Complaint;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Outcome;
+import meridian.model.ShardId;
+import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -63,6 +65,9 @@ class EveryRequestTest {
           new ClientMessage.KeepSnapshot(1, Timestamp.ZERO),
           new ClientMessage.KeepTurns(
               1, new Turns.Renewal(TXN, 1, List.of(KEY), List.of(), true, List.of(), List.of())),
+          new ClientMessage.Locate(1, List.of(KeyRange.point(KEY)), true),
+          new ClientMessage.ToStage(
+              1, new ShardId(1), TXN, new StageRequest.Rollback(1, TXN, 0), 0),
           new ClientMessage.FindProcedure(1, "f", 0),
           new ClientMessage.ListProcedures(1),
           new ClientMessage.ChangeAccess(1, "eve", List.of(AccessChange.atLeast(KEY, Access.READ))),

@@ -136,7 +136,7 @@ public final class HorizonTracker {
     Timestamp ts = Timestamp.ZERO;
     for (Map.Entry<Long, Sample> entry : samples.headMap(staged).entrySet()) {
       Sample sample = entry.getValue();
-      if (sample.micros() >= before || sample.ctsMax().isAfter(oldest)) {
+      if (sample.micros() > before || sample.ctsMax().isAfter(oldest)) {
         break;
       }
       slot = Math.max(slot, entry.getKey());
