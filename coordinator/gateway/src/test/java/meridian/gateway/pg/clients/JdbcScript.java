@@ -1,17 +1,20 @@
 package meridian.gateway.pg.clients;
 
+import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /// Collects the metadata that pgjdbc reports for the tables of `schema.sql` and for prepared
-/// statements.
+/// statements, and the outputs of callable statements.
 final class JdbcScript {
   private static final String STATEMENTS =
       """
@@ -42,8 +45,30 @@ final class JdbcScript {
       for (String text : STATEMENTS.lines().toList()) {
         script.describeStatement(connection, text);
       }
+      script.callRoutines(connection);
     }
     return script.lines;
+  }
+
+  private void callRoutines(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(
+          """
+          create function name_of(n int, out name text) language sql as $$ select 'f' || n $$;
+          create procedure name_in(out name text, n int) language sql as $$ select 'p' || n $$
+          """);
+    }
+    for (String text : List.of("{? = call to_hex(?)}", "{call name_of(?, ?)}", "call name_in(?, ?)")) {
+      try (CallableStatement call = connection.prepareCall(text)) {
+        // The driver names a statement, and uses its described types, from the fifth execution on.
+        for (int n = 10; n < 17; n++) {
+          call.registerOutParameter(1, Types.VARCHAR);
+          call.setInt(2, n);
+          call.execute();
+          lines.add(text + ": " + call.getString(1));
+        }
+      }
+    }
   }
 
   private void describeTables(DatabaseMetaData database) throws SQLException {

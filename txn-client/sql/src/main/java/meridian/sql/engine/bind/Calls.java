@@ -2,6 +2,7 @@ package meridian.sql.engine.bind;
 
 import static meridian.sql.engine.types.PseudoType.ANY;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
+import static meridian.sql.engine.types.PseudoType.VOID;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
@@ -108,9 +109,16 @@ record Calls(ScalarBinder scalars) {
       if (argument.name().map(names::contains).orElse(!names.isEmpty())) {
         throw SqlState.SYNTAX_ERROR.error("named arguments must come last, and each only once");
       }
+      Scalar value = scalars.bind(argument.value());
+      // JDBC's CallableStatement sends a parameter of type void for each output of a function.
+      if (written instanceof Expr.Parameter
+          && value.type().equals(VOID)
+          && call.clauses().withinGroup().isEmpty()) {
+        continue;
+      }
       argument.name().ifPresent(names::add);
       hasVariadic |= argument.isVariadic();
-      values.add(scalars.bind(argument.value()));
+      values.add(value);
     }
     call.clauses().withinGroup().forEach(order -> values.add(scalars.bind(order.key())));
     if (values.size() > ARGUMENTS_MAX) {

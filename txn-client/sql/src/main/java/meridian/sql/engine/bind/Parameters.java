@@ -1,6 +1,7 @@
 package meridian.sql.engine.bind;
 
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
+import static meridian.sql.engine.types.PseudoType.VOID;
 import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.util.ArrayList;
@@ -26,6 +27,12 @@ final class Parameters {
 
   Parameters(List<Type<?>> declared) {
     this.types = new ArrayList<>(declared);
+  }
+
+  /// Lets the procedure decide the types of its outputs, which JDBC's CallableStatement declares as
+  /// `void`.
+  void openOutputs() {
+    Collections.replaceAll(types, VOID, UNKNOWN);
   }
 
   Parameter reference(int number) {

@@ -16,6 +16,7 @@ import meridian.sql.syntax.SqlError;
 record ProcedureCall(Command.Query query, List<Optional<Expr>> outputArguments) {
   static ProcedureCall bind(Binder binder, Expr.Call written, Scope scope) {
     binder.called = written;
+    binder.parameters.openOutputs();
     Scalar value = binder.scalars(scope.in(Clause.DEFINITION)).bind(written);
     if (!(value instanceof Scalar.Call call
         && call.function().body() instanceof Body.Procedure procedure)) {

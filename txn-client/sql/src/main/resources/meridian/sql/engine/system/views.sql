@@ -62,7 +62,7 @@ information_schema.columns
   select current_database() table_catalog, n.nspname table_schema, relname table_name, attname column_name,
     attnum ordinal_position, attnum dtd_identifier, case when attgenerated = '' then adbin end column_default,
     case when attnotnull or d.typnotnull then 'NO' else 'YES' end is_nullable,
-    case t.typcategory when 'A' then 'ARRAY' when 'E' then 'USER-DEFINED' else format_type(t.oid, null) end data_type,
+    case when t.typcategory = 'A' then 'ARRAY' when tn.oid <> 11 then 'USER-DEFINED' else format_type(t.oid, null) end data_type,
     _pg_char_max_length(t.oid, coalesce(d.typtypmod, atttypmod)) character_maximum_length,
     _pg_char_octet_length(t.oid, coalesce(d.typtypmod, atttypmod)) character_octet_length,
     _pg_numeric_precision(t.oid, coalesce(d.typtypmod, atttypmod)) numeric_precision, _pg_numeric_scale(t.oid, coalesce(d.typtypmod, atttypmod)) numeric_scale,
@@ -86,14 +86,38 @@ information_schema.columns
   where relkind in ('r', 'p', 'v')
 
 information_schema.domains
-  select current_database() domain_catalog, nspname domain_schema, d.typname domain_name, format_type(t.oid, null) data_type,
+  select current_database() domain_catalog, n.nspname domain_schema, d.typname domain_name,
+    case tn.oid when 11 then format_type(t.oid, null) else 'USER-DEFINED' end data_type,
     _pg_char_max_length(t.oid, d.typtypmod) character_maximum_length,
     _pg_char_octet_length(t.oid, d.typtypmod) character_octet_length,
     _pg_numeric_precision(t.oid, d.typtypmod) numeric_precision, _pg_numeric_scale(t.oid, d.typtypmod) numeric_scale,
     _pg_numeric_precision_radix(t.oid, d.typtypmod) numeric_precision_radix,
     _pg_datetime_precision(t.oid, d.typtypmod) datetime_precision, d.typdefault domain_default,
-    current_database() udt_catalog, 'pg_catalog' udt_schema, t.typname udt_name, 1 dtd_identifier
+    current_database() udt_catalog, tn.nspname udt_schema, t.typname udt_name, 1 dtd_identifier
   from pg_type d join pg_namespace n on n.oid = d.typnamespace join pg_type t on t.oid = d.typbasetype
+    join pg_namespace tn on tn.oid = t.typnamespace
+
+information_schema.user_defined_types
+  select current_database() user_defined_type_catalog, nspname user_defined_type_schema, relname user_defined_type_name,
+    'STRUCTURED' user_defined_type_category, 'YES' is_instantiable
+  from pg_class join pg_namespace n on n.oid = relnamespace where relkind = 'c'
+
+information_schema.attributes
+  select current_database() udt_catalog, n.nspname udt_schema, relname udt_name, attname attribute_name,
+    attnum ordinal_position, attnum dtd_identifier, case when t.typnotnull then 'NO' else 'YES' end is_nullable,
+    case when t.typcategory = 'A' and t.typtype <> 'd' then 'ARRAY' when tn.oid <> 11 then 'USER-DEFINED'
+      else format_type(t.oid, null) end data_type,
+    _pg_char_max_length(base, modifier) character_maximum_length, _pg_char_octet_length(base, modifier) character_octet_length,
+    _pg_numeric_precision(base, modifier) numeric_precision, _pg_numeric_scale(base, modifier) numeric_scale,
+    _pg_numeric_precision_radix(base, modifier) numeric_precision_radix, _pg_datetime_precision(base, modifier) datetime_precision,
+    current_database() attribute_udt_catalog, tn.nspname attribute_udt_schema, t.typname attribute_udt_name,
+    'NO' is_derived_reference_attribute
+  from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
+    join pg_type t on t.oid = atttypid join pg_namespace tn on tn.oid = t.typnamespace
+    cross join lateral (
+      select case t.typtype when 'd' then t.typbasetype else t.oid end base,
+        case t.typtype when 'd' then t.typtypmod else atttypmod end modifier) b
+  where relkind = 'c'
 
 information_schema.domain_constraints
   select current_database() constraint_catalog, nspname constraint_schema, conname constraint_name,

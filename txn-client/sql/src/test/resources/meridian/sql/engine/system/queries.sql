@@ -48,6 +48,17 @@ SELECT routine_name, data_type, routine_body, external_language, is_deterministi
 SELECT parameter_name, ordinal_position, parameter_mode, data_type, udt_name FROM information_schema.parameters WHERE specific_schema = 'public' ORDER BY 1;
 SELECT trigger_name, event_manipulation, action_order, action_statement, action_orientation, action_timing FROM information_schema.triggers ORDER BY 2;
 BEGIN;
+CREATE DOMAIN entered AS entry;
+CREATE DOMAIN stated AS state;
+CREATE DOMAIN numbers AS integer[];
+CREATE TYPE sales.parts AS (a varchar(5), b timestamp(3), c quantity, d numbers, e text[], f entry);
+CREATE TABLE typed (a entry, b entry[], c entered, d stated, e numbers);
+SELECT column_name, data_type, udt_schema, udt_name FROM information_schema.columns WHERE table_name = 'typed' ORDER BY 1;
+SELECT * FROM information_schema.domains WHERE domain_schema = 'public' ORDER BY 3;
+SELECT * FROM information_schema.user_defined_types ORDER BY 3;
+SELECT * FROM information_schema.attributes ORDER BY 3, 5;
+ROLLBACK;
+BEGIN;
 CREATE VIEW listed AS SELECT relname FROM pg_class JOIN information_schema.tables ON table_name = relname WHERE relnamespace = 2200;
 SELECT * FROM listed ORDER BY 1;
 SELECT set_config('search_path', 'sales, information_schema', true);
