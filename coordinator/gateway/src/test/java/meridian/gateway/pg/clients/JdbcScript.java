@@ -58,7 +58,8 @@ final class JdbcScript {
           create procedure name_in(out name text, n int) language sql as $$ select 'p' || n $$
           """);
     }
-    for (String text : List.of("{? = call to_hex(?)}", "{call name_of(?, ?)}", "call name_in(?, ?)")) {
+    for (String text :
+        List.of("{? = call to_hex(?)}", "{call name_of(?, ?)}", "call name_in(?, ?)")) {
       try (CallableStatement call = connection.prepareCall(text)) {
         // The driver names a statement, and uses its described types, from the fifth execution on.
         for (int n = 10; n < 17; n++) {
