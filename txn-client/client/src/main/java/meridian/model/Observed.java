@@ -9,7 +9,22 @@ public record Observed(KeyRange range, long slot) {
   /// single point in time (rule S7).
   public static final long AT_VOTE = Long.MAX_VALUE;
 
+  private static final int TIMESTAMP_BITS = 46;
+  private static final long UNLOGGED_TAG = 0b10;
+
+  /// Returns the number that stands for the slot of a leaderless commit that has none yet (rule
+  /// O20). It keeps the timestamp modulo 12 days, which is far longer than a transaction lives. Its
+  /// tag distinguishes it from real slots and from [#AT_VOTE], and lies below the rebuild count.
+  public static long unloggedSlot(Timestamp version) {
+    return (UNLOGGED_TAG << TIMESTAMP_BITS) | (version.packed() & ((1L << TIMESTAMP_BITS) - 1));
+  }
+
   public boolean isAtVote() {
     return slot == AT_VOTE;
+  }
+
+  /// Whether the slot names the version of one key, and so cannot be compared with other slots.
+  public boolean isUnlogged() {
+    return ((slot >>> TIMESTAMP_BITS) & 0b11) == UNLOGGED_TAG;
   }
 }

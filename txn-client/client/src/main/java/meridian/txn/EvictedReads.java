@@ -9,23 +9,25 @@ import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.txn.ClientMessage.ShardRead;
 
-/// The reads whose rows have left an attempt's buffer, in bounded memory. Each shard's reads become
-/// a few wider ones at the earliest of their slots, which are valid only if all of them are (rule
-/// L66).
+/// The reads whose rows have left an attempt's buffer. Each shard's reads become a few wider ones
+/// at the earliest of their slots, which are valid only if all of them are (rule L66). An unlogged
+/// read has no place in that order, and so stays as it is.
 record EvictedReads(List<ShardRead> reads) {
   private static final Comparator<ShardRead> BY_SOURCE =
       Comparator.comparing(ShardRead::shard).thenComparingInt(ShardRead::generation);
 
   EvictedReads {
-    reads =
+    Stream<ShardRead> unlogged = reads.stream().filter(read -> read.observed().isUnlogged());
+    Stream<ShardRead> logged =
         reads.stream()
+            .filter(read -> !read.observed().isUnlogged())
             .collect(
                 Collectors.groupingBy(
                     read -> read, () -> new TreeMap<>(BY_SOURCE), Collectors.toList()))
             .values()
             .stream()
-            .flatMap(EvictedReads::widened)
-            .toList();
+            .flatMap(EvictedReads::widened);
+    reads = Stream.concat(unlogged, logged).toList();
   }
 
   private static Stream<ShardRead> widened(List<ShardRead> reads) {

@@ -131,7 +131,7 @@ public final class Overflow {
           .askIsUpgraded(run.dueMicros() - run.nowMicros(), _ -> resume(action, whenFailed));
     } else if (isPaused) {
       fail.accept(InvalidRequest.transactionTooLarge("the statement is too large for the buffer"));
-    } else if (staged.isEmpty() && (buffer.isReadOnly() || buffer.fitsOneCommit())) {
+    } else if (mayEvict() && (buffer.isReadOnly() || buffer.fitsOneCommit())) {
       evict();
       resume(action, whenFailed);
     } else {
@@ -153,7 +153,7 @@ public final class Overflow {
 
   /// Empties the buffer, without stages if nothing has been written.
   public void empty(Consumer<CallbackResult<Boolean>> then) {
-    if (staged.isEmpty() && buffer.isReadOnly()) {
+    if (mayEvict() && buffer.isReadOnly()) {
       evict();
       then.accept(new CallbackResult.Ok<>(true));
     } else {
@@ -241,10 +241,11 @@ public final class Overflow {
     if (staged.isPresent() || !isPossible() || buffer.fitsOneCommit()) {
       return;
     }
-    if (writes) {
-      open();
-    } else {
+    if (!writes) {
       evict();
+    }
+    if (writes || !buffer.hasRoomToEvict()) {
+      open();
     }
   }
 
@@ -289,6 +290,10 @@ public final class Overflow {
     } catch (InvalidRequest wrong) {
       whenFailed.accept(new CallbackResult.Failed<>(wrong));
     }
+  }
+
+  private boolean mayEvict() {
+    return staged.isEmpty() && buffer.hasRoomToEvict();
   }
 
   private void evict() {

@@ -45,6 +45,9 @@ public final class TxnBuffer {
   private final TxnReadSet coverage = new TxnReadSet();
   private Optional<EvictedReads> evicted = Optional.empty();
 
+  /// What the evicted reads add to the size of the commit.
+  private long bytesEvicted;
+
   /// Tells why the limits of one commit apply. Unless they do, [Overflow] empties a full buffer.
   private Supplier<Optional<String>> obstacleToOverflow = () -> Optional.of("");
 
@@ -385,8 +388,8 @@ public final class TxnBuffer {
     long keys = (long) moreReads.size() + moreWrites.size();
     long bytes = Write.totalBytes(moreWrites);
     long bounds = Loops.sum(moreReads, read -> boundsBytes(read.observed().range()));
-    return Limits.complaintAboutSize(keysTouched() + keys, bytesWritten + bytes).isEmpty()
-        && approximateSizeBytes() + OVERHEAD_BYTES * keys + bytes + bounds <= COMMIT_BYTES_MAX;
+    return Limits.complaintAboutSize(keysTouched() + keysEvicted() + keys, bytesWritten + bytes).isEmpty()
+        && approximateSizeBytes() + bytesEvicted + OVERHEAD_BYTES * keys + bytes + bounds <= COMMIT_BYTES_MAX;
   }
 
   /// Removes the reads since the read set had the given size.
@@ -470,9 +473,19 @@ public final class TxnBuffer {
 
   boolean fitsOneCommit() {
     return keysTouched() <= keysMax
+        && keysTouched() + keysEvicted() <= Limits.TXN_KEYS_MAX
         && bytesWritten <= Limits.TXN_BYTES_MAX
         && bytesReplaced <= Limits.TXN_READ_BYTES_MAX
-        && approximateSizeBytes() <= COMMIT_BYTES_MAX;
+        && approximateSizeBytes() + bytesEvicted <= COMMIT_BYTES_MAX;
+  }
+
+  /// Whether the reads that are evicted already leave at least half of a commit to the rest.
+  boolean hasRoomToEvict() {
+    return 2 * keysEvicted() <= Limits.TXN_KEYS_MAX && 2 * bytesEvicted <= COMMIT_BYTES_MAX;
+  }
+
+  private long keysEvicted() {
+    return evicted.map(earlier -> earlier.reads().size()).orElse(0);
   }
 
   /// Whether it must be emptied, and can be. Once it has been, it keeps fewer rows.
@@ -510,6 +523,7 @@ public final class TxnBuffer {
     gapChecks.clear();
     tallied.clear();
     evicted = Optional.empty();
+    bytesEvicted = 0;
     bytesRead = 0;
     bytesReadBefore = 0;
     bytesOfBounds = 0;
@@ -519,6 +533,8 @@ public final class TxnBuffer {
   /// Makes the commit validate what [#takeReads] has returned.
   void setEvicted(List<ClientMessage.ShardRead> reads) {
     evicted = Optional.of(new EvictedReads(reads));
+    bytesEvicted =
+        Loops.sum(evicted.get().reads(), read -> OVERHEAD_BYTES + boundsBytes(read.observed().range()));
   }
 
   Writes takeWrites() {
