@@ -129,6 +129,8 @@ public final class RecoveryGate implements RequestAuthorizer {
       case ClientMessage.Execute m ->
           history(known).doubtsRequests(m.txn().begin())
               && m.call().footprint().writes().stream().anyMatch(LostReceipts::isReceipt);
+      case ClientMessage.ToStage m ->
+          m.asCommit().filter(block -> mayRepeatRequest(withRead(block), known)).isPresent();
       default -> false;
     };
   }

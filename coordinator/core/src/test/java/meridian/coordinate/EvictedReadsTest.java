@@ -95,7 +95,8 @@ class EvictedReadsTest {
                 : reply);
   }
 
-  private static ClientMessage.RangeResult unlogged(ClientMessage.RangeResult result, Timestamp version) {
+  private static ClientMessage.RangeResult unlogged(
+      ClientMessage.RangeResult result, Timestamp version) {
     return new ClientMessage.RangeResult(
         Loops.map(
             result.pages(),

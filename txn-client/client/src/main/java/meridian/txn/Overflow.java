@@ -244,7 +244,7 @@ public final class Overflow {
     if (!writes) {
       evict();
     }
-    if (writes || !buffer.hasRoomToEvict()) {
+    if (writes || !mayEvict()) {
       open();
     }
   }
@@ -292,8 +292,9 @@ public final class Overflow {
     }
   }
 
+  /// A snapshot has no unlogged reads, so its evicted ones are bounded for each shard.
   private boolean mayEvict() {
-    return staged.isEmpty() && buffer.hasRoomToEvict();
+    return staged.isEmpty() && (buffer.hasRoomToEvict() || !attempt.readsLatest());
   }
 
   private void evict() {

@@ -388,8 +388,10 @@ public final class TxnBuffer {
     long keys = (long) moreReads.size() + moreWrites.size();
     long bytes = Write.totalBytes(moreWrites);
     long bounds = Loops.sum(moreReads, read -> boundsBytes(read.observed().range()));
-    return Limits.complaintAboutSize(keysTouched() + keysEvicted() + keys, bytesWritten + bytes).isEmpty()
-        && approximateSizeBytes() + bytesEvicted + OVERHEAD_BYTES * keys + bytes + bounds <= COMMIT_BYTES_MAX;
+    return Limits.complaintAboutSize(keysTouched() + keysEvicted() + keys, bytesWritten + bytes)
+            .isEmpty()
+        && approximateSizeBytes() + bytesEvicted + OVERHEAD_BYTES * keys + bytes + bounds
+            <= COMMIT_BYTES_MAX;
   }
 
   /// Removes the reads since the read set had the given size.
@@ -472,11 +474,16 @@ public final class TxnBuffer {
   }
 
   boolean fitsOneCommit() {
-    return keysTouched() <= keysMax
+    return isWithinLimits()
         && keysTouched() + keysEvicted() <= Limits.TXN_KEYS_MAX
+        && approximateSizeBytes() + bytesEvicted <= COMMIT_BYTES_MAX;
+  }
+
+  private boolean isWithinLimits() {
+    return keysTouched() <= keysMax
         && bytesWritten <= Limits.TXN_BYTES_MAX
         && bytesReplaced <= Limits.TXN_READ_BYTES_MAX
-        && approximateSizeBytes() + bytesEvicted <= COMMIT_BYTES_MAX;
+        && approximateSizeBytes() <= COMMIT_BYTES_MAX;
   }
 
   /// Whether the reads that are evicted already leave at least half of a commit to the rest.
@@ -491,7 +498,7 @@ public final class TxnBuffer {
   /// Whether it must be emptied, and can be. Once it has been, it keeps fewer rows.
   boolean isOverfull() {
     int share = evicted.isPresent() || hasStagedWrites ? 4 : 1;
-    return (!fitsOneCommit()
+    return (!(isReadOnly() ? isWithinLimits() : fitsOneCommit())
             || share * bytesRead > Limits.TXN_READ_BYTES_MAX
             || coverage.rowCount() > (long) ROWS_PER_KEY_MAX * keysMax)
         && obstacleToOverflow.get().isEmpty();
@@ -534,7 +541,8 @@ public final class TxnBuffer {
   void setEvicted(List<ClientMessage.ShardRead> reads) {
     evicted = Optional.of(new EvictedReads(reads));
     bytesEvicted =
-        Loops.sum(evicted.get().reads(), read -> OVERHEAD_BYTES + boundsBytes(read.observed().range()));
+        Loops.sum(
+            evicted.get().reads(), read -> OVERHEAD_BYTES + boundsBytes(read.observed().range()));
   }
 
   Writes takeWrites() {

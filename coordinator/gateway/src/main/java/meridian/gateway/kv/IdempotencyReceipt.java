@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.GaveUpException;
+import meridian.client.Growth;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.Result;
@@ -153,12 +154,9 @@ record IdempotencyReceipt(
               tx -> {
                 Optional<Entry> receipt = tx.getEntry(key);
                 firstEpoch.ifPresent(first -> requireEpoch(db, first));
-                if (provesEpoch) {
-                  tx.delete(LostReceipts.epochProof(key));
-                }
                 return receipt
                     .map(found -> read(found, rest.apply(tx)))
-                    .orElseGet(() -> write(tx, work));
+                    .orElseGet(() -> write(tx, work, provesEpoch));
               });
     } catch (UnknownOutcomeException unknown) {
       throw unknownOutcome();
@@ -299,7 +297,7 @@ record IdempotencyReceipt(
         value.substring(SequenceHasher.BYTES).concat(rest.toByteString()), receipt.version());
   }
 
-  private Stored write(Transaction tx, Function<Transaction, Message> work) {
+  private Stored write(Transaction tx, Function<Transaction, Message> work, boolean provesEpoch) {
     Transaction.Mark start = tx.mark();
     ByteString result;
     try {
@@ -308,6 +306,9 @@ record IdempotencyReceipt(
       tx.undoTo(start);
       result = FAILED.concat(CallFailure.of(failure, false).toMessage().toByteString());
     }
+    if (provesEpoch) {
+      proveEpoch(tx);
+    }
     Value value = Value.wrap(requestHash.concat(result).toByteArray());
     if (isFederated) {
       tx.put(key, value);
@@ -315,6 +316,16 @@ record IdempotencyReceipt(
       tx.put(key, value, LIFETIME);
     }
     return new Stored(result, Optional.empty());
+  }
+
+  /// A coordinator judges each block of a large transaction alone, so the proof and the receipt get
+  /// a block of their own.
+  private void proveEpoch(Transaction tx) {
+    Growth growth = tx.growth();
+    if (growth.isStaged() || (growth.isHalfFull() && growth.isPossible())) {
+      growth.stage();
+    }
+    tx.delete(LostReceipts.epochProof(key));
   }
 
   private Message response(ByteString result, Message type) {

@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.meridian.v1.AddRequest;
 import dev.meridian.v1.AddResponse;
+import dev.meridian.v1.CommitRequest;
 import dev.meridian.v1.Failure;
 import dev.meridian.v1.StatusRequest;
 import dev.meridian.v1.StatusResponse;
+import dev.meridian.v1.WriteResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -136,6 +138,40 @@ class PlannedRecoveryTest {
           add.setRequestId("torn").setFirstEpoch(epoch);
           assertEquals("OUTCOME_UNKNOWN", second.failure(add));
         });
+  }
+
+  /// N35: each request outgrows the gateway's buffer of four keys.
+  @Test
+  void aLargeRequestWhoseReceiptIsLostIsNotAppliedAgain() {
+    play(
+        (cluster, operator) -> {
+          var first = new ScriptedGateway(cluster, operator, LOST.getFirst());
+          var second = new ScriptedGateway(new ScriptedClient(cluster, SURVIVOR, 4), operator);
+          second.client().call(operator, Database::epoch);
+          lagIn(S2, cluster, operator);
+          first.call(additions("torn", 5), WriteResponse.class);
+          lose(cluster, operator);
+          new RecoveryEpisode(cluster, operator, LOST).recover(() -> {});
+
+          assertEquals("OUTCOME_UNKNOWN", second.failure(additions("torn", 5)));
+          String epoch = second.call(StatusRequest.newBuilder(), StatusResponse.class).getEpoch();
+          // The buffer fills at each point around the receipt.
+          for (int count = 1; count <= 10; count++) {
+            second.call(additions("next" + count, count).setFirstEpoch(epoch), WriteResponse.class);
+          }
+          assertEquals(
+              Optional.of(Value.number(11)),
+              second.client().call(operator, db -> db.get(Key.utf8("a-0"))));
+        });
+  }
+
+  private static CommitRequest.Builder additions(String requestId, int count) {
+    var request = CommitRequest.newBuilder().setRequestId(requestId);
+    request.addConditionsBuilder().setKey("a-absent").setAbsent(true);
+    for (int i = 0; i < count; i++) {
+      request.addAddBuilder().setKey("a-" + i).setDelta(1);
+    }
+    return request;
   }
 
   @Test

@@ -33,9 +33,17 @@ final class ScriptedClient implements Node {
   private final ArrayDeque<Runnable> unstarted = new ArrayDeque<>();
 
   ScriptedClient(ControlCluster cluster, NodeId node) {
+    this(cluster, node, SessionConfig.of(1).bufferKeysMax());
+  }
+
+  ScriptedClient(ControlCluster cluster, NodeId node, int bufferKeys) {
     var id = new NodeId(NUMBERS_FROM + node.number());
     this.node = node;
-    this.session = new Session(SessionConfig.of(1), id.number(), cluster.world().chance("" + id));
+    this.session =
+        new Session(
+            SessionConfig.of(1).withBufferKeys(bufferKeys),
+            id.number(),
+            cluster.world().chance("" + id));
     this.thread = new ApplicationThread(session);
     this.database = Meridian.over(thread, Options.defaults());
     cluster.addMachine(id, new SimStores(false), boot -> this).boot();
