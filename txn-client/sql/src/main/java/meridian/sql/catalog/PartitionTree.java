@@ -151,7 +151,7 @@ public record PartitionTree(Catalog catalog) {
         keyOf(table, index).map(ConstraintDefinition::timing),
         index
             .computed()
-            .<Object>map(all -> all.terms().map(IndexExpressions.Term::sql).toList())
+            .<Object>map(all -> all.terms().map(term -> StoredSql.tokens(term.sql())).toList())
             .orElseGet(() -> table.columnNames(index.places())),
         index.computed().flatMap(IndexExpressions::predicate).isPresent(),
         index.shown().including(List.of()),

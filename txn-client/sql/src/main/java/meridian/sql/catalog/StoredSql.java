@@ -1,5 +1,8 @@
 package meridian.sql.catalog;
 
+import meridian.sql.syntax.Tokens;
+import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Lexer;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -19,6 +22,20 @@ public final class StoredSql {
   /// Whether a stored text has this form, rather than that of formats 1 to 4.
   public static boolean isCurrent(String sql) {
     return sql.startsWith(MARK);
+  }
+
+  /// Returns an expression without its layout: blanks, the case of words, and outer parentheses.
+  static List<String> tokens(String expression) {
+    if (!isCurrent(expression)) {
+      return List.of(expression);
+    }
+    String text = expression.substring(MARK.length());
+    var in = new Tokens(Lexer.tokens(text));
+    return in.skipGroup() && in.isAtEnd()
+        ? tokens(MARK + text.substring(text.indexOf('(') + 1, text.lastIndexOf(')')))
+        : Lexer.tokens(text).stream()
+            .map(token -> token.category() == Token.Category.WORD ? token.key() : token.sql())
+            .toList();
   }
 
   /// Returns the text by which stored SQL names an object.

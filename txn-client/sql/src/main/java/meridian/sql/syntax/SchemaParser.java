@@ -112,12 +112,11 @@ record SchemaParser(Tokens in, QueryParser queries) {
 
   private Statement drop() {
     Kind kind = kind("DROP");
-    if (kind == Kind.INDEX) {
-      in.take("CONCURRENTLY");
-    }
+    boolean isConcurrent = kind == Kind.INDEX && in.take("CONCURRENTLY");
     boolean ifExists = in.take("IF", "EXISTS");
     return new SchemaStatement.Drop(
         kind == Kind.TRIGGER ? List.of(target(kind)) : in.list(() -> target(kind)),
+        isConcurrent,
         ifExists,
         cascades());
   }

@@ -184,7 +184,7 @@ public sealed interface SchemaStatement extends Statement {
   record Move(Target target, boolean ifExists, String schema) implements SchemaStatement {}
 
   /// DROP of objects of one kind.
-  record Drop(List<Target> targets, boolean ifExists, boolean cascades)
+  record Drop(List<Target> targets, boolean isConcurrent, boolean ifExists, boolean cascades)
       implements SchemaStatement {}
 
   /// TRUNCATE.

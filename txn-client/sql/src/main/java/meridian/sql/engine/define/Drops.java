@@ -22,12 +22,24 @@ import meridian.sql.syntax.SqlError;
 /// Drops objects and their parts, with what depends on them.
 record Drops(Draft draft) {
   void drop(SchemaStatement.Drop statement) {
+    if (statement.isConcurrent() && (statement.targets().size() > 1 || statement.cascades())) {
+      throw SqlError.unsupported(
+          "DROP INDEX CONCURRENTLY with several indexes or CASCADE", "leave out CONCURRENTLY");
+    }
     var parts = new ArrayList<Part>();
     for (Target target : statement.targets()) {
       draft.lookup().optional(statement.ifExists(), () -> find(target)).ifPresent(parts::add);
     }
+    if (statement.isConcurrent() && parts.stream().anyMatch(this::isOfPartitionedTable)) {
+      throw SqlError.unsupported(
+          "dropping a partitioned index concurrently", "leave out CONCURRENTLY");
+    }
     parts.forEach(this::requireIndependent);
     drop(parts, statement.cascades());
+  }
+
+  private boolean isOfPartitionedTable(Part part) {
+    return draft.stored().table(part.owner()).filter(TableDefinition::isPartitioned).isPresent();
   }
 
   private Part find(Target target) {

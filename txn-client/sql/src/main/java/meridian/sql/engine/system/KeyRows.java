@@ -57,7 +57,9 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         definitions.catalog().names().indexName(table, index).ifPresent(name -> index(index, name));
       }
     }
-    int oid = relation.oid() + Oids.PER_DEFINITION;
+    // The oids ascend, as in PostgreSQL. They leave room, so that a new index does not move them.
+    int room = Math.min(Oids.PER_DEFINITION / 2, Oids.PER_DEFINITION - table.constraints().size());
+    int oid = relation.oid() + Math.max(room, table.indexes().size() + 1);
     for (ConstraintDefinition constraint : table.constraints()) {
       // A guard may yet be withdrawn, so a dump must not make it permanent.
       if (SchemaChangeGuards.isGuard(constraint.name())
@@ -67,7 +69,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
       }
       Row row =
           rows()
-              .constraint(--oid, relation.number("relnamespace"), Names.of(constraint))
+              .constraint(oid++, relation.number("relnamespace"), Names.of(constraint))
               .set("conrelid", relation.oid())
               .set("convalidated", constraint.isValid())
               .set("condeferrable", constraint.timing().isDeferrable())

@@ -1,5 +1,7 @@
 package meridian.sql.engine.system;
 
+import meridian.sql.syntax.StatementParser;
+import meridian.sql.syntax.Expr;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -37,7 +39,7 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
                 : (table.isPartitioned() ? "ONLY " : "")
                     + new ObjectTexts(catalog).qualified(table),
             method(index),
-            index.shown().keyList(keys(index)),
+            index.shown().keyList(isPretty ? keys(index) : keys(index).stream().map(KeyTexts::explicit).toList()),
             included(index) + nulls(index),
             options,
             index
@@ -54,6 +56,7 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
     return key.terms().stream()
         .map(IndexExpressions.Term::new)
         .map(this::key)
+        .map(KeyTexts::explicit)
         .collect(Collectors.joining(", ", key.strategy() + " (", ")"));
   }
 
@@ -127,6 +130,17 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
     boolean isColumn =
         table.columns().stream().anyMatch(one -> Identifiers.quoteIdent(one.name()).equals(text));
     return isColumn || calledFunction(text).isPresent() ? text : "(" + text + ")";
+  }
+
+  /// PostgreSQL puts an operation in parentheses of its own, within those of the key.
+  private static String explicit(String key) {
+    if (!key.startsWith("(")) {
+      return key;
+    }
+    return switch (StatementParser.expression(key)) {
+      case Expr.Infix _, Expr.Prefix _, Expr.Logical _, Expr.Test _ -> "(" + key + ")";
+      default -> key;
+    };
   }
 
   /// An expression that is one call needs no parentheses in an index, and gives its key a name.

@@ -62,7 +62,9 @@ record PartitionRows(DefinitionRows definitions) {
             _ -> new KeyTexts(definitions.catalog(), table).partitionKey());
     for (IndexDefinition index : PartitionTree.indexes(table)) {
       int oid = KeyRows.oidOf(table, index.number());
-      relation(oid).set("relkind", "I").set("relhassubclass", !children.isEmpty());
+      boolean hasCopies =
+          children.stream().anyMatch(one -> PartitionTree.copyOf(table, index, one).isPresent());
+      relation(oid).set("relkind", "I").set("relhassubclass", hasCopies);
       rows().only("pg_index", "indexrelid", oid).set("indisvalid", tree.isComplete(table, index));
     }
   }
@@ -94,6 +96,7 @@ record PartitionRows(DefinitionRows definitions) {
                   constraint(table, constraint)
                       .set("conislocal", false)
                       .set("coninhcount", 1)
+                      .set("connoinherit", false)
                       .set(
                           "conparentid",
                           original instanceof ConstraintDefinition.Check

@@ -140,3 +140,21 @@ ANALYZE f.sized
 SELECT reltuples FROM pg_class WHERE oid = 'f.sized'::regclass
 SELECT pg_table_size('f.sized') BETWEEN 100000 AND 400000, pg_relation_size('f.sized_b_key') BETWEEN 100000 AND 400000, pg_total_relation_size('f.sized') = pg_table_size('f.sized') + pg_indexes_size('f.sized'), pg_indexes_size('f.sized_b_key'), pg_table_size('e.v'), pg_table_size('e.m'), pg_table_size(4000000::regclass)
 DROP SCHEMA e, f CASCADE
+CREATE TABLE listed (a int PRIMARY KEY, b int, CONSTRAINT z CHECK (a > 0), CONSTRAINT y CHECK (b > 0)) PARTITION BY RANGE (a)
+CREATE TABLE listed_1 PARTITION OF listed DEFAULT
+CREATE INDEX sums ON listed ((a + b), abs(a), (b IS NULL), (- b), ((a * 2))) WHERE (b > 0)
+CREATE INDEX lonely ON ONLY listed (b)
+SELECT pg_get_indexdef('sums'::regclass)
+SELECT relname, relhassubclass FROM pg_class WHERE relname IN ('sums', 'lonely')
+SELECT conname, connoinherit FROM pg_constraint WHERE conrelid = 'listed_1'::regclass
+SELECT array_agg(conname ORDER BY oid) FROM pg_constraint WHERE conrelid = 'listed'::regclass AND contype = 'c'
+DROP INDEX CONCURRENTLY sums
+CREATE TABLE plain (a int)
+CREATE INDEX plain_1 ON plain (a)
+CREATE INDEX plain_2 ON plain (a)
+DROP INDEX CONCURRENTLY plain_1, plain_2
+DROP INDEX CONCURRENTLY plain_1 CASCADE
+DROP INDEX CONCURRENTLY plain_1
+CREATE TABLE summed (a int, b int) PARTITION BY RANGE ((a + b))
+SELECT pg_get_partkeydef('summed'::regclass)
+DROP TABLE listed, plain, summed
