@@ -1,12 +1,12 @@
 package meridian.sql.catalog;
 
-import meridian.sql.syntax.Tokens;
-import meridian.sql.syntax.Token;
-import meridian.sql.syntax.Lexer;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
 
 /// The form of the expressions and queries of format 5. Such a text begins with [#MARK], is in
 /// PostgreSQL's dialect, and qualifies the name of each user's object with that object's number, as

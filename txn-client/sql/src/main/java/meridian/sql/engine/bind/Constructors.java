@@ -152,6 +152,9 @@ record Constructors(ScalarBinder scalars) {
       throw SqlState.INDETERMINATE_DATATYPE.error(
           "cannot determine type of empty array: cast it, as in ARRAY[]::integer[]");
     }
+    if (!isNested && scalars.coercions().commonType(elements, "ARRAY") instanceof ArrayType base) {
+      throw SqlState.UNDEFINED_OBJECT.error("could not find array type for data type %s", base);
+    }
     Coercions.Unified unified = scalars.coercions().unify(elements, "ARRAY");
     return new Call(
         form,

@@ -6,6 +6,7 @@ import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.NumericType.NUMERIC;
 import static meridian.sql.engine.types.PseudoType.ANY;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
+import static meridian.sql.engine.types.RecordType.RECORD;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -148,8 +149,11 @@ record ScalarBinder(Binder binder, Scope scope) {
   }
 
   Call operator(String name, List<Scalar> operands) {
-    return inlined(
-        Overloads.operator(name, Coercions.typesOf(operands)).apply(operands, coercions()));
+    Call call = Overloads.operator(name, Coercions.typesOf(operands)).apply(operands, coercions());
+    if (call.function().parameters().equals(List.of(RECORD, RECORD))) {
+      Collations.requireShared(operands.getFirst(), operands.getLast());
+    }
+    return inlined(call);
   }
 
   /// Replaces a call of a function that stands for an expression.
@@ -158,9 +162,7 @@ record ScalarBinder(Binder binder, Scope scope) {
       return call;
     }
     // PostgreSQL first folds a strict call that has a NULL, and so will the folder.
-    if (call.function().isStrict()
-        && call.arguments().stream()
-            .anyMatch(one -> one instanceof Constant constant && constant.value() == null)) {
+    if (call.function().isStrict() && call.arguments().stream().anyMatch(ScalarBinder::isNull)) {
       return call;
     }
     List<Output> arguments =
@@ -168,6 +170,10 @@ record ScalarBinder(Binder binder, Scope scope) {
             .mapToObj(i -> new Output(Character.toString('a' + i), call.arguments().get(i)))
             .toList();
     return (Call) detached(text, arguments);
+  }
+
+  private static boolean isNull(Scalar value) {
+    return Scalars.unlabeled(value) instanceof Constant constant && constant.value() == null;
   }
 
   /// Binds an expression of a function's definition, which sees only `arguments`.

@@ -168,6 +168,7 @@ record Selections(ScalarBinder scalars) {
     }
     Scalar row = scalars.bind(member.operand());
     return field(row, member.name())
+        .map(Collations::requireDerived)
         .or(() -> new Calls(scalars).asAttribute(member.name(), row))
         .orElseThrow(
             () ->
@@ -244,6 +245,7 @@ record Selections(ScalarBinder scalars) {
                     () ->
                         SqlState.WRONG_OBJECT_TYPE.error(
                             "type %s has no known fields", row.type()));
+        fields.forEach(one -> Collations.requireDerived(one.value()));
         // Each field repeats the expression. Binding it again counts that against the size limit.
         fields.stream().skip(1).forEach(_ -> scalars.bind(member.operand()));
         yield Optional.of(fields);

@@ -1,5 +1,6 @@
 package meridian.sql.engine.eval;
 
+import static meridian.sql.engine.time.IntervalType.INTERVAL;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.TextType.NAME;
 
@@ -34,7 +35,7 @@ public final class Folder {
     return switch (scalar) {
       case Constant _, Scalar.Column _, Scalar.Parameter _ -> scalar;
       case Local local -> local.index() < locals.size() ? locals.get(local.index()) : local;
-      case Scalar.Call call -> call((Scalar.Call) call.map(this::fold));
+      case Scalar.Call call -> call(withoutUnusedLengths((Scalar.Call) call.map(this::fold)));
       case Scalar.Logical logical -> logical(logical);
       case Scalar.Case choice -> choice(choice);
       case Scalar.Coalesce coalesce -> coalesce(coalesce);
@@ -81,17 +82,30 @@ public final class Folder {
       return call;
     }
     // A constant of type `name` would have the collation C, which the call may lack.
-    boolean losesCollation = call.type().equals(NAME) && !ScalarCompiler.hasCollationC(call);
+    boolean losesCollation = call.type().equals(NAME) && !Scalars.hasCollationC(call);
     return call.is(Forms.COLLATE_C) || losesCollation
         ? call
         : keepingCollation(call, evaluated(call));
   }
 
+  /// PostgreSQL's OVERLAPS ends a period at `start + length`, which a NULL start folds to NULL.
+  private static Scalar.Call withoutUnusedLengths(Scalar.Call call) {
+    if (!call.function().name().equals("overlaps")
+        || call.function().body() instanceof Body.UserDefined) {
+      return call;
+    }
+    var bounds = new ArrayList<>(call.arguments());
+    for (int end = 1; end < bounds.size(); end += 2) {
+      if (isNull(bounds.get(end - 1)) && bounds.get(end).type().equals(INTERVAL)) {
+        bounds.set(end, new Constant(INTERVAL, null));
+      }
+    }
+    return new Scalar.Call(call.function(), bounds, call.type(), call.modifier());
+  }
+
   /// A constant has no operands from which to inherit a collation, so it needs a mark.
   private static Scalar keepingCollation(Scalar original, Constant value) {
-    return value.value() != null
-            && ScalarCompiler.hasCollationC(original)
-            && !ScalarCompiler.hasCollationC(value)
+    return value.value() != null && Scalars.hasCollationC(original) && !Scalars.hasCollationC(value)
         ? new Scalar.Call(Forms.COLLATE_C, List.of(value), value.type(), value.modifier())
         : value;
   }

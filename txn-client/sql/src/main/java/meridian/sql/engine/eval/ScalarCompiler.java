@@ -1,7 +1,6 @@
 package meridian.sql.engine.eval;
 
 import static java.util.Objects.requireNonNull;
-import static meridian.sql.engine.types.TextType.NAME;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,9 +15,8 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.AnyElement;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalar.Constant;
-import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.ArrayValue;
-import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.Members;
 import meridian.sql.engine.types.Type;
 import org.jspecify.annotations.Nullable;
@@ -91,22 +89,7 @@ public final class ScalarCompiler {
     return new CallSite(
         call.arguments().stream().<Type<?>>map(Scalar::type).toList(),
         call.type(),
-        call.arguments().stream().anyMatch(ScalarCompiler::hasCollationC));
-  }
-
-  /// A text inherits the collation of the texts from which it is computed.
-  static boolean hasCollationC(Scalar scalar) {
-    Type<?> type =
-        scalar.type().base() instanceof ArrayType array ? array.element() : scalar.type();
-    if (type.category() != Category.STRING) {
-      return false;
-    }
-    boolean inherits =
-        scalar instanceof Scalar.Call
-            && scalar.operands().stream().anyMatch(one -> one.type().category() == Category.STRING);
-    return (type.equals(NAME) && !inherits)
-        || (scalar instanceof Scalar.Call call && call.is(Forms.COLLATE_C))
-        || scalar.operands().stream().anyMatch(ScalarCompiler::hasCollationC);
+        call.arguments().stream().anyMatch(Scalars::hasCollationC));
   }
 
   private static Evaluator slot(int slot) {

@@ -1,7 +1,5 @@
 package meridian.sql.engine.system;
 
-import meridian.sql.syntax.StatementParser;
-import meridian.sql.syntax.Expr;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -17,9 +15,11 @@ import meridian.sql.catalog.Partitioning;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.TableRules;
+import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.PartitionClause;
+import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 
@@ -39,7 +39,10 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
                 : (table.isPartitioned() ? "ONLY " : "")
                     + new ObjectTexts(catalog).qualified(table),
             method(index),
-            index.shown().keyList(isPretty ? keys(index) : keys(index).stream().map(KeyTexts::explicit).toList()),
+            index
+                .shown()
+                .keyList(
+                    isPretty ? keys(index) : keys(index).stream().map(KeyTexts::explicit).toList()),
             included(index) + nulls(index),
             options,
             index

@@ -2,6 +2,7 @@ package meridian.sql.engine.tree;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.TextType.NAME;
 
 import java.util.BitSet;
 import java.util.List;
@@ -14,6 +15,9 @@ import meridian.sql.engine.tree.Scalar.Call;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalar.Logical;
 import meridian.sql.engine.tree.Scalar.Subquery;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.Type;
 
 /// Builds and inspects expressions.
 public final class Scalars {
@@ -137,5 +141,26 @@ public final class Scalars {
     return mapped instanceof Subquery(var use, var rows, var value, var type)
         ? new Subquery(use, change.apply(rows), value, type)
         : mapped;
+  }
+
+  public static boolean isCollatable(Scalar scalar) {
+    return elementType(scalar).category() == Category.STRING;
+  }
+
+  /// A text inherits the collation of the texts from which it is computed.
+  public static boolean hasCollationC(Scalar scalar) {
+    if (!isCollatable(scalar)) {
+      return false;
+    }
+    boolean inherits =
+        scalar instanceof Scalar.Call
+            && scalar.operands().stream().anyMatch(one -> one.type().category() == Category.STRING);
+    return (elementType(scalar).equals(NAME) && !inherits)
+        || (scalar instanceof Scalar.Call call && call.is(Forms.COLLATE_C))
+        || scalar.operands().stream().anyMatch(Scalars::hasCollationC);
+  }
+
+  private static Type<?> elementType(Scalar scalar) {
+    return scalar.type().base() instanceof ArrayType array ? array.element() : scalar.type();
   }
 }

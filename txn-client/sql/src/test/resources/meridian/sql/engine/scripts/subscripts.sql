@@ -38,6 +38,7 @@ UPDATE t SET j['1'] = 'true' WHERE id = 3 RETURNING j
 UPDATE t SET f = '{-0,0}' WHERE id = 1
 SELECT * FROM t
 CREATE DOMAIN pair AS int[] CHECK (cardinality(VALUE) = 2)
+SELECT ARRAY['{1,2}', '{3,4}'::pair]
 CREATE TABLE d (p pair, k int[] UNIQUE, z float8 UNIQUE)
 INSERT INTO d (p[1], p[2], k, z) VALUES (1, 2, '{1,2}', '-0'), (3, 4, '{{1,2}}', 1), (5, 6, '[0:1]={1,2}', 2)
 UPDATE d SET p[3] = 1
