@@ -57,6 +57,7 @@ class ChangeJudgeTest {
         "corners",
         "keys",
         "partitions",
+        "partition-conditions",
         "session",
         "subscripts",
         "temporary",

@@ -148,6 +148,7 @@ final class CatalogFunctions {
     }
     declareText(rows, "pg_get_indexdef", Text.INDEX);
     declareText(rows, "pg_get_partkeydef", Text.PARTITION_KEY);
+    declareText(rows, "pg_get_partition_constraintdef", Text.PARTITION_CONDITION);
     rows.function("pg_partition_ancestors", REGCLASS)
         .returnsSet(REGCLASS, call -> objects(call).ancestors(call.get(0, REGCLASS)).iterator())
         .named("partitionid", "relid")

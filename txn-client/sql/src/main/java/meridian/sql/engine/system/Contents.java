@@ -10,6 +10,7 @@ import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SystemObjects.Text;
+import org.jspecify.annotations.Nullable;
 
 /// The rows of the system tables, and the texts that describe their objects. One thread fills it,
 /// and afterwards any may read it.
@@ -18,7 +19,8 @@ final class Contents {
 
   /// Prints a definition when it is asked for.
   interface Printable {
-    String print(boolean isPretty);
+    /// @return null if the object has no such text
+    @Nullable String print(boolean isPretty);
   }
 
   private record Key(Text text, int oid) {}

@@ -37,6 +37,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     new RelationRows(this).addAll();
     new RoutineRows(this).addAll();
     new PartitionRows(this).addAll();
+    new PartitionConditions(catalog()).addTo(rows(), all(TableDefinition.class));
     all(Definition.Comment.class).forEach(new CommentRows(this)::add);
   }
 

@@ -42,6 +42,7 @@ public interface SystemObjects {
     RULE,
     TRIGGER,
     PARTITION_KEY,
+    PARTITION_CONDITION,
     FUNCTION,
     ARGUMENTS,
     /// The arguments without their defaults.
