@@ -43,7 +43,7 @@ final class PrivilegeFunctions {
         return Optional.of(
             objects
                 .find(kind, isBare ? Token.quoted(name) : name, context)
-                .orElseThrow(() -> kind.undefined(name)));
+                .orElseThrow(() -> objects.undefined(kind, name, context)));
       }
       return Optional.of((Integer) object)
           .filter(oid -> objects.name(kind, oid, context).isPresent());

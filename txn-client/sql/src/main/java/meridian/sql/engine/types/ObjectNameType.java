@@ -38,7 +38,8 @@ public final class ObjectNameType extends Type<Integer> {
 
   /// Returns the object with a name, which must exist.
   public Integer named(String name, Context context) {
-    return find(name, context).orElseThrow(() -> kind.undefined(name));
+    return find(name, context)
+        .orElseThrow(() -> SystemObjects.of(context).undefined(kind, name, context));
   }
 
   public Optional<Integer> find(String name, Context context) {

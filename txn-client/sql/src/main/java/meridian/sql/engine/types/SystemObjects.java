@@ -2,7 +2,10 @@ package meridian.sql.engine.types;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Tokens;
 import org.jspecify.annotations.Nullable;
 
 /// What functions and types can ask about the objects in the system catalogs. An answer is empty if
@@ -52,6 +55,23 @@ public interface SystemObjects {
 
   /// Finds an object by its name as it would be written in a statement.
   Optional<Integer> find(Kind kind, String name, Context context);
+
+  /// Returns the error for a name that [#find] has not found, which blames a missing schema first.
+  default SqlError undefined(Kind kind, String name, Context context) {
+    List<String> parts =
+        switch (kind) {
+          case SCHEMA, ROLE -> List.of(name);
+          case TYPE, SIGNATURE -> new Tokens(Lexer.tokens(name)).dottedLabels();
+          default -> Identifiers.parts(name);
+        };
+    if (parts.size() > 1) {
+      String schema = parts.get(parts.size() - 2);
+      if (find(Kind.SCHEMA, Identifiers.quoteIdent(schema), context).isEmpty()) {
+        return Kind.SCHEMA.undefined(schema);
+      }
+    }
+    return kind.undefined(name);
+  }
 
   /// Returns the name of an object, with its schema unless the search path finds it.
   Optional<String> name(Kind kind, int oid, Context context);

@@ -115,3 +115,13 @@ UNLISTEN *
 DROP DATABASE missing
 DROP DATABASE IF EXISTS missing
 CREATE DATABASE template0
+SELECT 'no.t'::regclass
+SELECT 'no.t[]'::regtype
+SELECT 'no.t'::regproc
+SELECT 'no.t(int)'::regprocedure
+SELECT 'public.nothing'::regclass
+SELECT 'nothing(int)'::regprocedure
+SELECT 'nothing'::regtype
+SELECT to_regclass('no.t'), to_regtype('no.t')
+SELECT has_table_privilege('no.t', 'select')
+SELECT nextval('no.t')
