@@ -103,6 +103,8 @@ record Fingerprint(long high, long low) {
           "meridian.coordinate.Coordinator.clusterIdentity",
           "meridian.coordinate.Coordinator.gate",
           "meridian.coordinate.commit.CommitHandler.marks",
+          "meridian.coordinate.commit.StageRelay.marks",
+          "meridian.coordinate.read.ReadHandler.allowsGroups",
           "meridian.coordinate.Coordinator.procedures");
 
   /// Further exclusions for scenarios with a fixed layout, in which each clock advances only once.
