@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import java.util.BitSet;
 import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.RecordType.RECORD;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
@@ -53,21 +54,38 @@ record FunctionItems(ScalarBinder scalars) {
               .orElseGet(() -> binder.names.of(call));
       outputs.addAll(Selections.fields(column).orElse(List.of(new Output(name, column))));
     }
+    requireRunTogether(definitions);
     Optional<Column> ordinality =
         Optional.of(binder.newColumn(INT8, NO_MODIFIER)).filter(_ -> written.hasOrdinality());
     ordinality.ifPresent(column -> outputs.add(new Output("ordinality", column)));
     String name = alias.name().orElseGet(() -> binder.names.of(calls.getFirst()));
     List<Output> columns = FromBinder.renamed(outputs, alias.columns(), name);
-    // The name of a single function means its result, whether or not that is a row.
     boolean isSingle = calls.size() == 1 && ordinality.isEmpty();
     Column first = definitions.getFirst().column();
-    Scalar wholeRow = isSingle && !first.type().equals(RECORD) ? first : Constructors.row(columns);
+    // The name of a single function means its result, but a NULL row is a row of NULLs.
+    Scalar wholeRow =
+        !isSingle || first.type().equals(RECORD)
+            ? Constructors.row(columns)
+            : first.type() instanceof RecordType type ? Constructors.row(columns, type) : first;
     return from.withWholeRow(
         new Relation.Expand(Relation.Values.UNIT, definitions, ordinality),
         List.of(name),
         columns,
         wholeRow,
         List.of());
+  }
+
+  /// PostgreSQL calls each function again only when its own arguments change.
+  private static void requireRunTogether(List<Definition> calls) {
+    var all = new BitSet();
+    calls.forEach(call -> all.or(Scalars.columns(call.value())));
+    if (calls.stream()
+        .map(Definition::value)
+        .anyMatch(call -> Scalars.isVolatile(call) && !Scalars.columns(call).equals(all))) {
+      throw SqlError.unsupported(
+          "ROWS FROM with a volatile function, and another that reads further outer columns",
+          "declare it STABLE, or give it its own item of FROM");
+    }
   }
 
   /// In FROM, `unnest(a, b)` stands for `unnest(a)` and `unnest(b)`.

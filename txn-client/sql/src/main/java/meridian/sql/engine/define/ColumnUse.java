@@ -1,5 +1,7 @@
 package meridian.sql.engine.define;
 
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.functions.Forms;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -18,13 +20,16 @@ import meridian.sql.engine.tree.TableDescription;
 final class ColumnUse {
   private final int rowType;
   private final int position;
+  private final String name;
+  private boolean selectsField;
   private final BitSet wanted = new BitSet();
   private final BitSet read = new BitSet();
   private final Set<NamedQuery> visited = new HashSet<>();
 
-  private ColumnUse(int rowType, int position) {
-    this.rowType = rowType;
+  private ColumnUse(TableDescription table, int position) {
+    this.rowType = table.rowType().oid();
     this.position = position;
+    this.name = table.columns().get(position).field().name();
   }
 
   /// A view that could not be translated may read any column.
@@ -34,10 +39,10 @@ final class ColumnUse {
       return true;
     }
     View view = catalog.view(definition);
-    var use = new ColumnUse(table.rowType().oid(), table.position(place));
+    var use = new ColumnUse(table, table.position(place));
     use.visit(
         new Binder(view.scope(), NeutralContext.INSTANCE, List.of()).query(view.query()).rows());
-    return use.read.intersects(use.wanted);
+    return use.selectsField || use.read.intersects(use.wanted);
   }
 
   private void visit(Relation rows) {
@@ -49,6 +54,14 @@ final class ColumnUse {
       }
       // This only offers all columns and the whole row to the query.
       case Relation.Project(Relation.Scan scan, _) -> visit(scan);
+      // So does this, for a function that returns the table's rows.
+      case Relation.Project(Relation.Expand calls, var offered)
+          when offered.stream().allMatch(one -> isPartOf(calls, one.value())) -> {
+        offered.stream()
+            .filter(one -> isField(one.value()))
+            .forEach(one -> wanted.set(one.column().id()));
+        visit(calls);
+      }
       case Relation.Shared shared -> {
         if (visited.add(shared.query())) {
           visit(shared.query().rows());
@@ -58,7 +71,28 @@ final class ColumnUse {
     }
   }
 
+  /// Whether a value only takes the results of some calls apart, or puts them together.
+  private static boolean isPartOf(Relation.Expand calls, Scalar value) {
+    return switch (value) {
+      case Scalar.Column column -> calls.columns().contains(column) && !calls.input().columns().contains(column);
+      case Scalar.Call call when call.is(Forms.FIELD) -> isPartOf(calls, call.arguments().getFirst());
+      case Scalar.Call call when call.is(Forms.ROW) ->
+          call.arguments().stream().allMatch(field -> isPartOf(calls, field));
+      default -> false;
+    };
+  }
+
+  private boolean isField(Scalar scalar) {
+    return scalar instanceof Scalar.Call call
+        && call.is(Forms.FIELD)
+        && call.arguments().getFirst().type().base() instanceof RecordType row
+        && row.oid() == rowType
+        && call.arguments().getLast() instanceof Scalar.Constant(_, _, Integer index)
+        && row.fields().orElseThrow().get(index).name().equals(name);
+  }
+
   private void visit(Scalar scalar) {
+    selectsField |= isField(scalar);
     if (scalar instanceof Scalar.Column column) {
       read.set(column.id());
     } else if (scalar instanceof Scalar.Subquery subquery) {

@@ -28,3 +28,19 @@ CREATE FUNCTION wrong() RETURNS TABLE (a int, b date) LANGUAGE sql AS $$ SELECT 
 CREATE FUNCTION wrong() RETURNS TABLE (a int, a int) LANGUAGE sql AS $$ SELECT 1, 2 $$
 CREATE OR REPLACE FUNCTION ids(low int) RETURNS bigint LANGUAGE sql AS $$ SELECT 1 $$
 SELECT pg_get_function_result('named'::regproc), pg_get_function_result('ids'::regproc)
+-- A function in FROM has no NULL rows, and a view depends on the columns that it reads from one.
+CREATE TABLE member (a int, b int, c int, d int, e int)
+SELECT row_to_json(u), pg_typeof(u)::text FROM unnest(ARRAY[NULL::member]) u
+SELECT row_to_json(u) FROM (VALUES (1)) v LEFT JOIN unnest(ARRAY[NULL::member]) u ON false
+CREATE FUNCTION members() RETURNS SETOF member STABLE LANGUAGE sql AS $$ SELECT * FROM member $$
+CREATE VIEW through_rows AS SELECT a FROM members() WHERE b > 0
+CREATE VIEW through_field AS SELECT (members()).c
+ALTER TABLE member ALTER a TYPE bigint
+ALTER TABLE member ALTER b TYPE bigint
+ALTER TABLE member ALTER c TYPE bigint
+ALTER TABLE member ALTER d TYPE bigint
+ALTER TABLE member DROP b
+ALTER TABLE member DROP e
+SELECT * FROM through_rows
+ALTER TABLE member DROP b CASCADE
+SELECT * FROM through_rows
