@@ -1,11 +1,11 @@
 package meridian.sql.engine.bind;
 
-import java.util.BitSet;
 import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.RecordType.RECORD;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

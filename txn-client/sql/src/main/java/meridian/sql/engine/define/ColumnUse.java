@@ -1,7 +1,5 @@
 package meridian.sql.engine.define;
 
-import meridian.sql.engine.types.RecordType;
-import meridian.sql.engine.functions.Forms;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -9,12 +7,14 @@ import java.util.Set;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.catalog.View;
+import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.tree.NamedQuery;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.RecordType;
 
 /// Finds out whether a view reads a column of a table.
 final class ColumnUse {
@@ -74,8 +74,10 @@ final class ColumnUse {
   /// Whether a value only takes the results of some calls apart, or puts them together.
   private static boolean isPartOf(Relation.Expand calls, Scalar value) {
     return switch (value) {
-      case Scalar.Column column -> calls.columns().contains(column) && !calls.input().columns().contains(column);
-      case Scalar.Call call when call.is(Forms.FIELD) -> isPartOf(calls, call.arguments().getFirst());
+      case Scalar.Column column ->
+          calls.columns().contains(column) && !calls.input().columns().contains(column);
+      case Scalar.Call call when call.is(Forms.FIELD) ->
+          isPartOf(calls, call.arguments().getFirst());
       case Scalar.Call call when call.is(Forms.ROW) ->
           call.arguments().stream().allMatch(field -> isPartOf(calls, field));
       default -> false;

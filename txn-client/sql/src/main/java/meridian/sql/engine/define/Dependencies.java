@@ -297,15 +297,19 @@ record Dependencies(BoundCatalog catalog) {
 
   /// Returns the views that may read a table's columns.
   private Stream<ViewDefinition> views(TableDefinition table) {
-    List<Definition.Routine> functions = stored().all(Definition.Routine.class).stream()
-        .filter(function -> isAmong(table, function.source().allTypes()))
-        .toList();
+    List<Definition.Routine> functions =
+        stored().all(Definition.Routine.class).stream()
+            .filter(function -> isAmong(table, function.source().allTypes()))
+            .toList();
     if (!functions.isEmpty()) {
       stored().require(Extent.WHOLE);
     }
     return stored().all(ViewDefinition.class).stream()
-        .filter(view -> view.tables().contains(table.number())
-            || functions.stream().anyMatch(one -> view.query().contains(StoredSql.qualifier(one.number()))));
+        .filter(
+            view ->
+                view.tables().contains(table.number())
+                    || functions.stream()
+                        .anyMatch(one -> view.query().contains(StoredSql.qualifier(one.number()))));
   }
 
   private Stream<Definition.Trigger> triggers(TableDefinition table) {
