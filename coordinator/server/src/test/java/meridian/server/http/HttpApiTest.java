@@ -19,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -139,6 +140,25 @@ class HttpApiTest {
   }
 
   @Test
+  void aUserSeesOnlyTheTablesThatTheyMayRead() throws Exception {
+    int health = start("");
+    try (var sql =
+            DriverManager.getConnection("jdbc:meridian://127.0.0.1:" + node.server().port());
+        var statement = sql.createStatement()) {
+      statement.execute("create table salary(id int primary key)");
+    }
+    String password = "{\"password\": \"long enough\"}";
+    String root = new Login("root", "long enough").authorization();
+    String ada = new Login("ada", "long enough").authorization();
+    send(request(health, "POST", "/users/root/init", password));
+    send(request(health, "POST", "/users/ada/add", password).header("authorization", root));
+
+    var tables = request(health, "POST", "/sql/tables", "{}");
+    assertTrue(send(tables.setHeader("authorization", root)).body().contains("salary"));
+    assertEquals("[]", send(tables.setHeader("authorization", ada)).body().replaceAll("\\s", ""));
+  }
+
+  @Test
   void everyAdminRouteChecksItsRightOnBothPorts() throws Exception {
     int health = start("");
     int client = node.server().port();
@@ -169,7 +189,13 @@ class HttpApiTest {
               route.path());
           request.header("authorization", new Login("ada", "long enough").authorization());
           assertEquals(
-              List.of("/tokens", "/report", "/status", "/sql/activity", "/sql/cancel")
+              List.of(
+                          "/tokens",
+                          "/report",
+                          "/status",
+                          "/sql/activity",
+                          "/sql/cancel",
+                          "/sql/tables")
                       .contains(route.path())
                   ? 200
                   : 403,
