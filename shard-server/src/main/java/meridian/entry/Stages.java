@@ -58,6 +58,15 @@ public final class Stages {
     return byId.values().stream().mapToLong(Stage::slot).min().orElse(Long.MAX_VALUE);
   }
 
+  /// Returns the slot up to which all commits have stored their rows under their own keys, given
+  /// the slot of these stages.
+  public long installedThrough(long slot) {
+    return byId.values().stream()
+        .flatMap(stage -> stage.committed().stream())
+        .mapToLong(commit -> commit.slot() - 1)
+        .reduce(slot, Math::min);
+  }
+
   /// Returns the hidden keys that nothing needs as of a slot: those of earlier stages, and the rows
   /// that are installed.
   public List<KeyRange> obsoleteKeys(long slot) {

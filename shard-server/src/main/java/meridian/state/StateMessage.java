@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
+import meridian.entry.Stages;
 import meridian.entry.SurvivorVotes;
 import meridian.ledger.format.ChainExtent;
 import meridian.model.Key;
@@ -166,17 +167,19 @@ public sealed interface StateMessage extends Message {
 
     /// Returns the flush that adds this chunk of a gap to a stored state, whose own rows may be the
     /// last intact copy. That state inherits the gap unless it has reached the bound (rule M32).
-    public StateFlush supplementing(long storedSlot, ShardMetadata metadata) {
+    public StateFlush supplementing(ShardMetadata stored, ShardMetadata metadata) {
+      long storedSlot = stored.slot();
+      long installedSlot = new Stages(stored.stages()).installedThrough(storedSlot);
       Optional<StateGap> inherited =
           gap.filter(bound -> bound.slot() > storedSlot)
               .map(bound -> new StateGap(extent(), bound));
       List<SnapshotRow> later = new ArrayList<>();
       for (SnapshotRow row : rows) {
         // An older value is stored already, or was collected with a deletion that the gap hides.
-        // A sweep's deletions have an old slot.
+        // A sweep's deletions have an old slot, and so have the rows of a stage (rule L48).
         List<Version> versions =
             row.versions().stream()
-                .filter(version -> version.slot() > storedSlot || version.value().isEmpty())
+                .filter(version -> version.slot() > installedSlot || version.value().isEmpty())
                 .toList();
         if (!versions.isEmpty()) {
           later.add(new SnapshotRow(row.key(), versions));

@@ -243,6 +243,11 @@ public record ShardMetadata(
       return this;
     }
 
+    public Builder stages(List<Stage> value) {
+      stages = value;
+      return this;
+    }
+
     public Builder wholeFromSlot(long value) {
       wholeFromSlot = value;
       return this;

@@ -250,7 +250,7 @@ public final class SnapshotReceiver {
             .withWholeFrom(shardState.wholeFromSlot())
             .withHorizon(shardState.horizon());
     return Optional.of(
-        m.gap().isPresent() ? m.supplementing(flushedTables.slot(), tables) : m.flushWith(tables));
+        m.gap().isPresent() ? m.supplementing(flushedTables, tables) : m.flushWith(tables));
   }
 
   /// Records that the flush from `onChunk` is durable.
