@@ -69,6 +69,7 @@ final class StageRecordCodec {
       case Stage.Voted _ -> out.flag(13, true);
       case Stage.Committed commit -> out.message(14, commit, StageRecordCodec::committed);
     }
+    out.list(15, stage.granted(), ModelCodec::range);
   }
 
   static Stage stage(WireReader in) throws BadMessage {
@@ -85,7 +86,8 @@ final class StageRecordCodec {
         in.list(
             10, one -> new Stage.Deletion(one.smallNatural(1), one.message(2, ModelCodec::range))),
         in.list(11, one -> new Stage.Discarded(one.smallNatural(1), one.smallNatural(2))),
-        phase(in));
+        phase(in),
+        in.list(15, ModelCodec::range));
   }
 
   private static Stage.Phase phase(WireReader in) throws BadMessage {

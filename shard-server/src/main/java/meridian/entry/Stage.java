@@ -29,6 +29,7 @@ import meridian.model.Write;
 /// @param held the ranges that it has read, disjoint and in order. They may include further keys
 /// @param deletions its range deletions, in the order of their blocks
 /// @param discarded the blocks whose writes were rolled back, disjoint and in order
+/// @param granted the ranges of the grants that have allowed its writes, in the order of first use
 public record Stage(
     TxnId id,
     TxnId owner,
@@ -41,7 +42,8 @@ public record Stage(
     List<KeyRange> held,
     List<Deletion> deletions,
     List<Discarded> discarded,
-    Phase phase) {
+    Phase phase,
+    List<KeyRange> granted) {
   /// The size above which neighbouring held ranges are joined, to bound the metadata (rule M8).
   private static final long HELD_BYTES_MAX = 32 * 1024;
 
@@ -74,6 +76,7 @@ public record Stage(
     held = List.copyOf(held);
     deletions = List.copyOf(deletions);
     discarded = List.copyOf(discarded);
+    granted = List.copyOf(granted);
   }
 
   /// Returns the stage that a first block opens, without that block.
@@ -90,7 +93,8 @@ public record Stage(
         List.of(),
         List.of(),
         List.of(),
-        new Open());
+        new Open(),
+        List.of());
   }
 
   public boolean isOpen() {
@@ -103,7 +107,7 @@ public record Stage(
 
   /// Returns the write that commits the stage as it is now.
   public Write.Staged receipt() {
-    return new Write.Staged(id, blocks, hash, span, Loops.map(deletions, Deletion::keys));
+    return new Write.Staged(id, blocks, hash, span, Loops.map(deletions, Deletion::keys), granted);
   }
 
   /// Returns the rollback that has discarded a block's writes, if any.
@@ -166,12 +170,19 @@ public record Stage(
         bounded(ranges),
         deleted,
         rollbacks,
-        phase);
+        phase,
+        block instanceof StageRequest.Append append ? grantedWith(append) : granted);
+  }
+
+  /// Returns the ranges of the grants that it has used, once it has another block.
+  public List<KeyRange> grantedWith(StageRequest.Append block) {
+    return Stream.concat(granted.stream(), block.granted().stream()).distinct().toList();
   }
 
   Stage with(Phase next, KeyRange rest) {
     return new Stage(
-        id, owner, slot, rebuilds, blocks, hash, span, rest, held, deletions, discarded, next);
+        id, owner, slot, rebuilds, blocks, hash, span, rest, held, deletions, discarded, next,
+        granted);
   }
 
   /// Joins the ranges that touch, and then neighbours until the rest is small.

@@ -188,6 +188,11 @@ public final class RecoveryGate implements RequestAuthorizer {
   }
 
   @Override
+  public List<KeyRange> granted(NodeId client, List<Write> writes) {
+    return rights.granted(client, writes);
+  }
+
+  @Override
   public boolean mayReadAll(NodeId client) {
     return rights.mayReadAll(client);
   }

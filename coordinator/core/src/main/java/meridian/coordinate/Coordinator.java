@@ -121,7 +121,7 @@ public final class Coordinator implements Node {
     this.crossings = new CrossingMeter(router);
     this.turns = new TurnRouter(router, !isFederated);
     this.keeper = new SnapshotKeepAlive(router);
-    this.stages = new StageRelay(hlc, router, limits, this::epochMark);
+    this.stages = new StageRelay(hlc, router, limits, this::epochMark, gate::granted);
     this.search = new DirectorySearch(self, router);
     this.clockQuorum = new ClockQuorum(self, router, search);
     this.rule = rule;

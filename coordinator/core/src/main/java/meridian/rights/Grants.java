@@ -75,7 +75,7 @@ public record Grants(NavigableSet<Grant> all) {
 
   /// Returns the grant with the shortest prefix of a key. Skips grants that cannot be prefixes of
   /// it, since this runs on the event loop for every key of every request.
-  private Optional<Grant> widest(Right wanted, Key start) {
+  Optional<Grant> widest(Right wanted, Key start) {
     Optional<Grant> widest = Optional.empty();
     Grant next = all.floor(new Grant(Right.ADMIN, start));
     while (next != null) {

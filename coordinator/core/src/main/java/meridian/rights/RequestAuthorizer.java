@@ -1,11 +1,14 @@
 package meridian.rights;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.Write;
 import meridian.txn.ClientMessage;
 
 /// Authorizes clients' requests at a coordinator.
@@ -15,6 +18,11 @@ public interface RequestAuthorizer {
 
   /// Returns the reason for denying a request, or empty if it is allowed.
   Optional<Complaint> refusal(NodeId client, ClientMessage.Request request);
+
+  /// Returns the ranges of the grants that allow a client's writes of single keys (rule L70).
+  default List<KeyRange> granted(NodeId client, List<Write> writes) {
+    return List.of();
+  }
 
   /// Whether a client may read every key. Asking leaves no audit record.
   default boolean mayReadAll(NodeId client) {

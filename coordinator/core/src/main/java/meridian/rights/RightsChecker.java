@@ -1,8 +1,10 @@
 package meridian.rights;
 
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import meridian.model.AccessChange;
 import meridian.model.ChangeFeed;
@@ -100,6 +102,26 @@ public final class RightsChecker {
     };
   }
 
+  /// Returns ranges that cover a block's writes of single keys, and that the user may write whole.
+  /// The stage collects them, so that its commit can be checked without its keys (rule L70).
+  public static List<KeyRange> granted(User user, List<Write> writes) {
+    if (writes instanceof WriteBlock block) {
+      KeyRange first = user.grantToWrite(block.span().start());
+      if (first.covers(block.span())) {
+        return List.of(first);
+      }
+    }
+    Set<KeyRange> ranges = new LinkedHashSet<>();
+    KeyRange latest = KeyRange.NONE;
+    for (Write write : Write.ofSingleKeys(writes)) {
+      if (!latest.contains(write.key())) {
+        latest = user.grantToWrite(write.key());
+        ranges.add(latest);
+      }
+    }
+    return List.copyOf(ranges);
+  }
+
   /// Authorizes a feed request. The right to read a feed's keys is not enough to create it, since a
   /// feed can fill disks for days.
   private static Optional<Complaint> complaintAboutFeed(
@@ -131,8 +153,16 @@ public final class RightsChecker {
     if (request.name().startsWith(SqlSpace.GRANT_MOVE)) {
       // This request moves a SQL table's grants. It needs only write access to all SQL definitions.
       // That gives the user no new power, since by editing a definition the user can already place
-      // any table's rows under any prefix.
-      return user.may(Right.WRITE, SqlSpace.KEYS)
+      // any table's rows under any prefix. The same holds within a database that the request names,
+      // and its handler checks that the table is there.
+      boolean mayWriteDatabase =
+          request.changes().stream()
+              .map(AccessChange::prefix)
+              .anyMatch(
+                  root ->
+                      SqlSpace.isDatabaseRoot(root)
+                          && user.may(Right.WRITE, KeyRange.prefix(root)));
+      return mayWriteDatabase || user.may(Right.WRITE, SqlSpace.KEYS)
           ? Optional.empty()
           : denied(
               "user %s may not move the grants of a table: that needs the right to write sql"
@@ -192,7 +222,17 @@ public final class RightsChecker {
     if (writes instanceof WriteBlock block && user.may(Right.WRITE, block.span())) {
       return Optional.empty();
     }
-    // A receipt's span may include other keys than those of its blocks, which have been checked.
+    for (Write write : writes) {
+      if (write instanceof Write.Staged receipt) {
+        Optional<Complaint> revoked =
+            complaint(user, Right.WRITE, receipt.granted(), keys -> keys)
+                .or(() -> complaint(user, Right.WRITE, receipt.deleted(), keys -> keys));
+        if (revoked.isPresent()) {
+          return revoked;
+        }
+      }
+    }
+    // A receipt's span may include keys that its stage has never written.
     return complaint(
             user,
             Right.WRITE,

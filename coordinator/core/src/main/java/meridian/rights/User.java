@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.SqlSpace;
 import meridian.model.UserSpace;
@@ -56,6 +57,29 @@ public record User(
     return false;
   }
 
+  /// Returns the range of a grant, or of a private space, that lets this user write a key. Without
+  /// one, it returns all keys, which only an administrator can write.
+  KeyRange grantToWrite(Key key) {
+    KeyRange point = KeyRange.point(key);
+    Stream<Key> granted =
+        Stream.concat(Stream.of(point), SqlSpace.outsideTablespace(point).stream())
+            .flatMap(
+                keys ->
+                    allGrants().flatMap(some -> some.widest(Right.WRITE, keys.start()).stream()))
+            .map(Grant::prefix);
+    Stream<Key> own =
+        Stream.of(UserSpace.values()).map(space -> space.key(name)).filter(key::startsWith);
+    return Stream.concat(own, granted)
+        .findFirst()
+        .filter(_ -> !isAdmin)
+        .map(KeyRange::prefix)
+        .orElse(KeyRange.ALL);
+  }
+
+  private Stream<Grants> allGrants() {
+    return Stream.concat(Stream.of(grants), roles.stream().map(Role::grants));
+  }
+
   /// Whether this user may read at least one key. Any grant suffices, since every right includes
   /// reading.
   boolean mayReadAny() {
@@ -69,8 +93,7 @@ public record User(
   /// disks.
   boolean owns(KeyRange keys) {
     return Stream.of(UserSpace.values()).anyMatch(space -> space.belongTo(name, keys))
-        && Stream.concat(Stream.of(grants), roles.stream().map(Role::grants))
-            .anyMatch(some -> some.cover(Right.WRITE, KeyRange.NONE));
+        && allGrants().anyMatch(some -> some.cover(Right.WRITE, KeyRange.NONE));
   }
 
   public List<String> roleNames() {

@@ -309,7 +309,8 @@ class StagedTransactionTest {
   private static Write inLow(Write write) {
     var receipt = (Write.Staged) write;
     KeyRange keys = KeyRange.point(key("a" + receipt.key().toUtf8()));
-    return new Write.Staged(receipt.stage(), receipt.blocks(), receipt.hash(), keys, List.of());
+    return new Write.Staged(
+        receipt.stage(), receipt.blocks(), receipt.hash(), keys, List.of(), List.of());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import meridian.model.ShardId;
 import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.program.Program;
@@ -237,6 +239,32 @@ class RightsCheckerTest {
     List<KeyRange> keys = List.of(KeyRange.point(Key.utf8("price/1")));
     assertTrue(RightsChecker.refusal(ADA, new ClientMessage.Locate(1, keys, true)).isPresent());
     assertTrue(RightsChecker.refusal(ADA, new ClientMessage.Locate(1, keys, false)).isEmpty());
+  }
+
+  @Test
+  void aReceiptNeedsTheRightsThatItsBlocksHaveUsed() {
+    var grants = new ArrayList<>(ADA.grants().all());
+    grants.add(new Grant(Right.WRITE, Key.utf8("order/")));
+    User before = ADA.withGrants(Grants.of(grants));
+    var lease = new Write.Put(UserSpace.LEASES.key("ada", 1L), Value.EMPTY);
+    List<KeyRange> granted =
+        RightsChecker.granted(before, List.of(put("cart/1"), put("cart/2"), put("order/1"), lease));
+    KeyRange orders = KeyRange.prefix(Key.utf8("order/"));
+    assertEquals(
+        List.of(
+            KeyRange.prefix(Key.utf8("cart/")),
+            orders,
+            KeyRange.prefix(UserSpace.LEASES.key("ada"))),
+        granted);
+    for (Write receipt :
+        List.of(
+            new Write.Staged(TXN, 1, 1, KeyRange.ALL, List.of(), granted),
+            new Write.Staged(TXN, 1, 1, KeyRange.ALL, List.of(orders), List.of()))) {
+      assertEquals(Optional.empty(), committing(before, List.of(), List.of(receipt)));
+      assertTrue(committing(ADA, List.of(), List.of(receipt)).isPresent());
+    }
+    // The right may be revoked between the check of a block and this call.
+    assertEquals(List.of(KeyRange.ALL), RightsChecker.granted(ADA, List.of(put("order/1"))));
   }
 
   private static Optional<Complaint> staging(List<Observed> reads, Write write) {

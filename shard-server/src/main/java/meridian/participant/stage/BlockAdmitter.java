@@ -42,6 +42,7 @@ final class BlockAdmitter {
 
   static final int ROLLBACKS_MAX = 1_000;
   private static final long DELETED_BYTES_MAX = 64 * 1024;
+  private static final long GRANTED_BYTES_MAX = 64 * 1024;
 
   /// The size of the unapplied log above which blocks wait, so that others' commits stay quick.
   private static final long TAIL_BYTES_MAX = 4 * 1024 * 1024;
@@ -151,6 +152,13 @@ final class BlockAdmitter {
               AbortReason.Kind.INVALID,
               "it deletes over %s ranges of one shard, or their bounds exceed 64 KiB: split it"
                   .formatted(Limits.TXN_DELETED_RANGES_MAX)));
+    }
+    List<KeyRange> granted = stage.map(open -> open.grantedWith(block)).orElseGet(block::granted);
+    if (Stage.sizeBytes(granted) > GRANTED_BYTES_MAX) {
+      return Optional.of(
+          refuse(
+              AbortReason.Kind.INVALID,
+              "the prefixes of the grants that it uses in one shard exceed 64 KiB: split it"));
     }
     return Optional.empty();
   }
@@ -294,7 +302,8 @@ final class BlockAdmitter {
             block.isolation(),
             block.snapshot(),
             block.reads(),
-            writes));
+            writes,
+            block.granted()));
   }
 
   /// Returns the value that a stage's transaction sees before the single writes of a block.

@@ -58,7 +58,8 @@ class StageGapTest {
 
   private static Stage stage(Stage.Phase phase) {
     KeyRange keys = KeyRange.point(KEY);
-    return new Stage(ID, ID, 5, 0, 1, 0, keys, keys, List.of(), List.of(), List.of(), phase);
+    return new Stage(
+        ID, ID, 5, 0, 1, 0, keys, keys, List.of(), List.of(), List.of(), phase, List.of());
   }
 
   private static Version version(long slot) {

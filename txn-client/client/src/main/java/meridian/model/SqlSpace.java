@@ -34,6 +34,13 @@ public final class SqlSpace {
 
   private SqlSpace() {}
 
+  /// Whether a key is the prefix of all keys of one database, other than the default one.
+  public static boolean isDatabaseRoot(Key key) {
+    return key.startsWith(ROOT)
+        && key.size() > ROOT.size()
+        && afterNumber(key.unsafeBytes(), ROOT.size(), DATABASE) == key.size();
+  }
+
   /// Returns the keys that a range within one tablespace would have outside any. A right to those
   /// covers the range, so that a table's grants hold wherever it is placed.
   public static Optional<KeyRange> outsideTablespace(KeyRange range) {

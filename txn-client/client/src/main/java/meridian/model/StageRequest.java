@@ -30,17 +30,35 @@ public sealed interface StageRequest {
   /// @param snapshot the read timestamp at a snapshot level; otherwise zero
   /// @param reads reads of this shard. With the slot [Observed#AT_VOTE], a range is only held
   /// @param writes range deletions first, then one write per key in key order
+  /// @param granted the ranges of the grants that allow its writes of single keys. The coordinator
+  ///   replaces whatever a client sends (rule L70)
   record Append(
       int number,
       TxnId owner,
       Isolation isolation,
       Timestamp snapshot,
       List<Observed> reads,
-      List<Write> writes)
+      List<Write> writes,
+      List<KeyRange> granted)
       implements Block {
     public Append {
       reads = List.copyOf(reads);
       writes = Write.copyOf(writes);
+      granted = List.copyOf(granted);
+    }
+
+    public Append(
+        int number,
+        TxnId owner,
+        Isolation isolation,
+        Timestamp snapshot,
+        List<Observed> reads,
+        List<Write> writes) {
+      this(number, owner, isolation, snapshot, reads, writes, List.of());
+    }
+
+    public Append withGranted(List<KeyRange> ranges) {
+      return new Append(number, owner, isolation, snapshot, reads, writes, ranges);
     }
   }
 

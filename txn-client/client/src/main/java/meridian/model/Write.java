@@ -46,10 +46,18 @@ public sealed interface Write {
   /// @param hash identifies the log entries of its blocks
   /// @param keys the smallest range around all that the stage reads and writes
   /// @param deleted the ranges that the stage deletes
-  record Staged(TxnId stage, int blocks, long hash, KeyRange keys, List<KeyRange> deleted)
+  /// @param granted the ranges of the grants that have allowed its other writes (rule L70)
+  record Staged(
+      TxnId stage,
+      int blocks,
+      long hash,
+      KeyRange keys,
+      List<KeyRange> deleted,
+      List<KeyRange> granted)
       implements Write {
     public Staged {
       deleted = List.copyOf(deleted);
+      granted = List.copyOf(granted);
     }
 
     @Override
@@ -137,7 +145,8 @@ public sealed interface Write {
       case Computed computed -> computed.key().size();
       case Staged staged ->
           new DeleteRange(staged.keys()).sizeBytes()
-              + (int) Loops.sum(staged.deleted(), keys -> new DeleteRange(keys).sizeBytes());
+              + (int) Loops.sum(staged.deleted(), keys -> new DeleteRange(keys).sizeBytes())
+              + (int) Loops.sum(staged.granted(), keys -> new DeleteRange(keys).sizeBytes());
     };
   }
 }

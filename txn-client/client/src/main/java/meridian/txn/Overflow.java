@@ -262,8 +262,7 @@ public final class Overflow {
     } else {
       stages().undoFrom(0);
     }
-    List<KeyRange> written = writes ? staged.orElseThrow().reads().writtenSamples() : List.of();
-    stages().whenStored(() -> stages().checkRights(written, whenStored, whenFailed), whenFailed);
+    stages().whenStored(whenStored, whenFailed);
   }
 
   /// Releases the stages, unless they have committed.

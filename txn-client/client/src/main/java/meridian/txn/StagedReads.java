@@ -60,11 +60,6 @@ final class StagedReads {
     written.add(Loops.map(writes, Write::keys));
   }
 
-  /// Returns the first key of each span of written keys.
-  List<KeyRange> writtenSamples() {
-    return Loops.map(written.spans(), span -> KeyRange.point(span.start()));
-  }
-
   /// Asks for keys instead of a count or of prefixes, if staged writes may change those.
   Reading.Range withRowsIfWritten(Reading.Range range) {
     boolean isDerived =

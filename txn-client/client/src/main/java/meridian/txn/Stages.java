@@ -123,22 +123,6 @@ final class Stages {
     };
   }
 
-  /// Asks a coordinator whether the user may still write some keys.
-  void checkRights(
-      List<KeyRange> written, Runnable whenAllowed, Consumer<RuntimeException> whenFailed) {
-    if (isOpen && !written.isEmpty()) {
-      isLocating = true;
-      var _ =
-          calls.send(
-              number -> new ClientMessage.Locate(number, written, true),
-              _ -> {
-                isLocating = false;
-                advance();
-              });
-    }
-    whenStored(whenAllowed, whenFailed);
-  }
-
   Collection<Stage> all() {
     return stages.values();
   }

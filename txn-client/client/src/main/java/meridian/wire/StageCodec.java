@@ -15,6 +15,7 @@ public final class StageCodec {
     out.fixed(3, receipt.hash());
     out.message(4, receipt.keys(), ModelCodec::range);
     out.list(5, receipt.deleted(), ModelCodec::range);
+    out.list(6, receipt.granted(), ModelCodec::range);
   }
 
   static Write.Staged receipt(WireReader in) throws BadMessage {
@@ -23,7 +24,8 @@ public final class StageCodec {
         in.smallNatural(2),
         in.fixed(3),
         in.message(4, ModelCodec::range),
-        in.list(5, ModelCodec::range));
+        in.list(5, ModelCodec::range),
+        in.list(6, ModelCodec::range));
   }
 
   /// Writes a list of writes, without decoding a block.
@@ -71,6 +73,7 @@ public final class StageCodec {
     ModelCodec.ts(out, 4, append.snapshot());
     out.list(5, append.reads(), ModelCodec::observed);
     writes(out, 6, append.writes());
+    out.list(7, append.granted(), ModelCodec::range);
   }
 
   private static StageRequest.Append append(WireReader in) throws BadMessage {
@@ -80,7 +83,8 @@ public final class StageCodec {
         ModelCodec.isolation(in, 3),
         ModelCodec.ts(in, 4),
         in.list(5, ModelCodec::observed),
-        writes(in, 6));
+        writes(in, 6),
+        in.list(7, ModelCodec::range));
   }
 
   private static void rollback(WireWriter out, StageRequest.Rollback rollback) {

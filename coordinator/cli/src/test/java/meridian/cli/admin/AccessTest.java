@@ -659,6 +659,87 @@ class AccessTest {
     }
   }
 
+  @Test
+  void aDetachedPartitionLosesItsGrants() throws Exception {
+    addUser("archivist", "");
+    addUser("meter", "");
+    admin("root", "role add analysts").ok();
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create database plant");
+      DatabaseId plant = Databases.open(db, "plant");
+      try (Connection admin = MeridianDriver.connect(db, plant)) {
+        sql(
+            admin,
+            """
+            create table r(k int, id serial) partition by list (k);
+            create table kept partition of r for values in (1);
+            create table nested partition of r for values in (2) partition by list (k);
+            create table leaf partition of nested default;
+            create table copied partition of r for values in (3)""");
+        sql(admin, "grant all on r to meter");
+        sql(admin, "grant select on r to analysts");
+        sql(admin, "grant all on all objects in database plant to archivist");
+        sql(admin, "begin; alter table r detach partition kept; rollback");
+        try (Database ofArchivist = connect("archivist", "");
+            Connection archivist = MeridianDriver.connect(ofArchivist, plant);
+            Database ofMeter = connect("meter", "");
+            Connection meter = MeridianDriver.connect(ofMeter, plant)) {
+          sql(archivist, "alter table r detach partition nested");
+          refusedSql("42501", meter, "select k, id from leaf");
+          sql(
+              archivist,
+              "begin; alter table r detach partition copied;"
+                  + " alter table copied alter column k type text; commit");
+          assertEquals("r ALL;kept ALL;", sql(admin, "show grants for meter"));
+          assertEquals("r SELECT;kept SELECT;", sql(admin, "show grants for analysts"));
+          sql(meter, "insert into r(k) values (1)");
+
+          sql(admin, "grant select on leaf to meter");
+          assertEquals("", sql(meter, "select k, id from leaf"));
+
+          // The rights in one database do not reach the grants of another.
+          List<AccessChange> own = List.of(AccessChange.none(SqlKeyLayout.root(plant)));
+          for (TableReplacement foreign :
+              List.of(
+                  new TableReplacement(1, TableReplacement.NONE, List.of()),
+                  new TableReplacement(plant.base() + 1, 1, List.of()),
+                  new TableReplacement(plant.base() + 1, plant.base() + 1, List.of(1L)))) {
+            refused("another database", () -> ofArchivist.changeAccess(foreign.name(), own));
+          }
+        }
+      }
+      sql(root, "drop database plant");
+    }
+  }
+
+  @Test
+  void aLargeTransactionCannotCommitRowsWhoseRightWasRevoked() throws Exception {
+    addUser("bulk", "--write bulk/a --write bulk/c --write bulk/e --write bulk/g");
+    try (Database root = connect("root", "");
+        Database db = connect("bulk", "")) {
+      loadWhile(db, 1, "user forbid bulk bulk/g");
+      refused("may not write", () -> loadWhile(db, 2, "user forbid bulk bulk/c"));
+      for (String key : List.of("bulk/a", "bulk/c")) {
+        assertEquals(Optional.of(Value.number(1)), root.get(Key.utf8(key)));
+      }
+    }
+  }
+
+  /// Stages rows under three prefixes, and runs an admin command before the commit.
+  private static void loadWhile(Database db, int value, String command) {
+    db.transact(
+        tx -> {
+          tx.put(Key.utf8("bulk/a"), Value.number(value));
+          tx.put(Key.utf8("bulk/c"), Value.number(value));
+          for (int row = 0; !tx.growth().isStaged(); row++) {
+            tx.put(Key.utf8("bulk/e" + row), Value.utf8("x".repeat(100_000)));
+          }
+          assertEquals(Optional.of(Value.number(value)), tx.get(Key.utf8("bulk/a")));
+          admin("root", command).ok();
+        });
+  }
+
   /// Runs a statement, and returns the first two columns of each row.
   private static String sql(Connection connection, String text) throws SQLException {
     var rows = new StringBuilder();

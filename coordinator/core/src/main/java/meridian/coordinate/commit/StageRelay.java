@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
@@ -62,16 +63,22 @@ public final class StageRelay {
   private final Router router;
   private final CoordinatorLimits limits;
   private final Function<NodeId, EpochMark> marks;
+  private final BiFunction<NodeId, List<Write>, List<KeyRange>> granted;
   private final NavigableMap<Long, Relayed> relayed = new TreeMap<>();
   private final Map<ShardId, Guess> guesses = new TreeMap<>();
   private long lastId;
 
   public StageRelay(
-      Hlc hlc, Router router, CoordinatorLimits limits, Function<NodeId, EpochMark> marks) {
+      Hlc hlc,
+      Router router,
+      CoordinatorLimits limits,
+      Function<NodeId, EpochMark> marks,
+      BiFunction<NodeId, List<Write>, List<KeyRange>> granted) {
     this.hlc = hlc;
     this.router = router;
     this.limits = limits;
     this.marks = marks;
+    this.granted = granted;
   }
 
   public int inFlight() {
@@ -233,7 +240,11 @@ public final class StageRelay {
             + MICROS_PER_BYTE * Math.min(ahead + bytes, Limits.TXN_BYTES_MAX);
     long id = nextId(now);
     relayed.put(id, new Relayed(client, m.id(), m.shard(), leader, bytes, dueMicros, false));
-    out.send(leader, new ParticipantMessage.ToStage(m.shard(), id, m.stage(), m.request()));
+    StageRequest request =
+        m.request() instanceof StageRequest.Append block
+            ? block.withGranted(granted.apply(client, block.writes()))
+            : m.request();
+    out.send(leader, new ParticipantMessage.ToStage(m.shard(), id, m.stage(), request));
   }
 
   private void answer(Relayed asked, StageAnswer answer, Effects out) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.directory.ChangeRefusedException;
+import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.rights.Grantee;
@@ -37,6 +38,9 @@ public final class GrantRequestHandler {
       Reply reply = change(request);
       result = "done";
       return reply;
+    } catch (ChangeRefusedException refused) {
+      result = String.valueOf(refused.getMessage());
+      throw refused;
     } catch (Users.BadChange wrong) {
       result = String.valueOf(wrong.getMessage());
       throw new ChangeRefusedException(wrong.reason(), result);
@@ -47,9 +51,14 @@ public final class GrantRequestHandler {
     }
   }
 
-  private Reply change(ChangeAccess request) throws Users.BadChange {
+  private Reply change(ChangeAccess request) throws Users.BadChange, ChangeRefusedException {
     Optional<TableReplacement> replaced = TableReplacement.named(request.name());
     if (replaced.isPresent()) {
+      if (!request.changes().stream().allMatch(one -> replaced.get().isWithin(one.prefix()))) {
+        throw new ChangeRefusedException(
+            ErrorReason.INVALID_ARGUMENT,
+            "the grants are on a table of another database than the request names");
+      }
       store.change(new TableGrantMover(replaced.get())::move);
       return new AccessChanged(request.id(), List.of());
     }

@@ -29,6 +29,7 @@ import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
+import meridian.model.Write;
 import meridian.rights.RequestAuthorizer;
 import meridian.rights.RightsChecker;
 import meridian.rights.User;
@@ -161,6 +162,16 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     return stream == null
         ? RightsChecker.refusal(User.UNAUTHENTICATED, request)
         : stream.complaint(request);
+  }
+
+  @Override
+  public List<KeyRange> granted(NodeId client, List<Write> writes) {
+    StreamLogin stream = loggedIn.get(client);
+    User user =
+        stream == null
+            ? User.UNAUTHENTICATED
+            : stream.caller.currentUser(store.users().orElse(Users.NONE));
+    return RightsChecker.granted(user, writes);
   }
 
   @Override
