@@ -1,30 +1,29 @@
 package meridian.gateway.pg;
 
 import java.time.Duration;
-import java.util.OptionalLong;
 
-/// A time limit that one thread sets and another checks.
+/// A time limit that one thread sets and another checks. It is set several times for each
+/// statement, so it allocates nothing.
 final class Deadline {
-  private volatile OptionalLong dueNanos = OptionalLong.empty();
+  private static final long NONE = Long.MIN_VALUE;
+
+  private volatile long dueNanos = NONE;
 
   /// Sets the deadline to `limit` from now. A limit of zero clears it.
   void start(Duration limit) {
-    dueNanos =
-        limit.isZero()
-            ? OptionalLong.empty()
-            : OptionalLong.of(System.nanoTime() + limit.toNanos());
+    dueNanos = limit.isZero() ? NONE : System.nanoTime() + limit.toNanos();
   }
 
   void clear() {
-    dueNanos = OptionalLong.empty();
+    dueNanos = NONE;
   }
 
   boolean isSet() {
-    return dueNanos.isPresent();
+    return dueNanos != NONE;
   }
 
   boolean hasPassed() {
-    OptionalLong due = dueNanos;
-    return due.isPresent() && System.nanoTime() - due.getAsLong() >= 0;
+    long due = dueNanos;
+    return due != NONE && System.nanoTime() - due >= 0;
   }
 }

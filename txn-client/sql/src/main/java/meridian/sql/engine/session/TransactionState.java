@@ -18,7 +18,7 @@ import meridian.sql.engine.table.DeferredChecks;
 
 /// What a transaction has beside its reads and writes.
 final class TransactionState {
-  final Instant time;
+  Instant time;
   final DeferredChecks deferred = new DeferredChecks();
 
   /// The definitions as the transaction sees them.

@@ -46,6 +46,8 @@ final class Transactions {
 
   private final BlockHistory history = new BlockHistory();
 
+  private Optional<TransactionState> idle = Optional.empty();
+
   Transactions(Environment environment) {
     this.environment = environment;
     this.autocommit = new Autocommit(environment);
@@ -213,8 +215,21 @@ final class Transactions {
     }
   }
 
+  /// Returns the state for binding outside a block. Each execution binds several times, and reads
+  /// only its time and definitions, so it is reused while those definitions stay the same.
+  @SuppressWarnings("ReferenceEquality") // Each change replaces these objects.
+  private TransactionState idleState() {
+    if (idle.isEmpty()
+        || idle.get().catalog != environment.catalogs.confirmed()
+        || idle.get().temporary.definitions() != environment.temporary.definitions()) {
+      idle = Optional.of(planning().state);
+    }
+    idle.get().time = environment.statementTime;
+    return idle.get();
+  }
+
   private <T> T bindLoading(Function<Planning, T> binding) {
-    Planning context = planning();
+    var context = new Planning(environment, block.isPresent() ? block.get().state : idleState());
     for (int extensions = 0; ; extensions++) {
       try {
         return binding.apply(context);

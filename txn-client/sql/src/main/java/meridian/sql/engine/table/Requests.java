@@ -34,8 +34,8 @@ final class Requests {
   private final Cost cost;
   private final boolean isUnlimited;
   private final Optional<Concealment> concealment;
-  private final Map<Key, Long> unchecked = new LinkedHashMap<>();
-  private final Set<Key> expected = new HashSet<>();
+  private final Map<Key, Long> unchecked = LinkedHashMap.newLinkedHashMap(2);
+  private final Set<Key> expected = HashSet.newHashSet(2);
   private final List<Wanted> passengers = new ArrayList<>();
 
   private final Set<Wanted> missed = new LinkedHashSet<>();

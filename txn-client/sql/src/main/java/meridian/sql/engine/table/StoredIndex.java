@@ -9,6 +9,7 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableKeys;
@@ -87,7 +88,7 @@ record StoredIndex(IndexDefinition definition, List<Integer> positions, Key pref
     if (isUnique()
         && length > 0
         && length == fields.size()
-        && range.prefix().stream().allMatch(Objects::nonNull)) {
+        && !Loops.any(range.prefix(), Objects::isNull)) {
       return KeyRange.point(Key.wrap(common));
     }
     KeyRange all = SqlKeyLayout.under(common);
