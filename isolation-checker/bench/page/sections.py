@@ -144,7 +144,7 @@ def federation(runs):
         throughput(runs.where(clients=clients), ["federation", "meridian"], f"Per second, {clients} clients")
         for clients in runs.distinct("clients")
     ]
-    return ["The federation has `rules: 2`.", *tables, conditions(runs)]
+    return ["The federation has `rules: 3`.", *tables, conditions(runs)]
 
 
 def tls(runs):
