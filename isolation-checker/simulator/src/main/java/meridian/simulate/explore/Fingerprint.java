@@ -85,6 +85,8 @@ record Fingerprint(long high, long low) {
           "meridian.participant.turn.TurnQueues",
           "meridian.participant.turn.TurnMaintenance",
           "meridian.coordinate.read.TurnRouter",
+          // No exploration has a large transaction.
+          "meridian.coordinate.commit.StageRelay",
           // No exploration uses watches.
           "meridian.watch.replica.ChangeRequestHandler",
           "meridian.participant.maintenance.WatchTimestampCloser",
@@ -103,7 +105,6 @@ record Fingerprint(long high, long low) {
           "meridian.coordinate.Coordinator.clusterIdentity",
           "meridian.coordinate.Coordinator.gate",
           "meridian.coordinate.commit.CommitHandler.marks",
-          "meridian.coordinate.commit.StageRelay.marks",
           "meridian.coordinate.read.ReadHandler.allowsGroups",
           "meridian.coordinate.Coordinator.procedures");
 
