@@ -78,7 +78,7 @@ class CollectedChangesTest {
   }
 
   @Test
-  void aRestartFailsOnlyIfItIsKnownToLackCollectedChanges() throws Exception {
+  void aRestartFailsIfItMayLackCollectedChanges() throws Exception {
     Path file = folder.resolve("late.jsonl");
     Timestamp old = db.now().minusMillis(60_000);
     db.put(Key.utf8("late/0"), Value.number(1));
@@ -97,23 +97,20 @@ class CollectedChangesTest {
     Files.writeString(folder.resolve("late.jsonl.1"), line);
     Files.writeString(file, "");
     db.put(Key.utf8("late/2"), Value.number(1));
-    assertTrue(run(0, new ChangesCommand(), own).contains("no recorded position"));
+    String refusal = run(ExitCode.GONE, new ChangesCommand(), own);
+    assertTrue(refusal.contains("no recorded position"), refusal);
+    skipAsAdvised(refusal, file);
     assertTrue(Files.readString(file).contains("late/2"));
 
     Files.writeString(file, line);
     run(ExitCode.GONE, new ChangesCommand(), own);
-    String said = run(ExitCode.GONE, new ChangesCommand(), own).strip();
-    run(
-        0,
-        new ChangesCommand(),
-        "-c",
-        at,
-        "--feed=late",
-        "--to",
-        file,
-        "--after",
-        said.substring(said.lastIndexOf(' ') + 1));
+    skipAsAdvised(run(ExitCode.GONE, new ChangesCommand(), own), file);
     run(0, new ChangesCommand(), own);
+  }
+
+  private void skipAsAdvised(String refusal, Path file) {
+    String token = refusal.substring(refusal.lastIndexOf(' ') + 1).strip();
+    run(0, new ChangesCommand(), "-c", at, "--feed=late", "--to", file, "--after", token);
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.model.Limits;
 import meridian.net.FreePorts;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -66,6 +67,7 @@ final class EtcdProcess implements AutoCloseable {
                 "--listen-peer-urls=" + peerUrl,
                 "--initial-advertise-peer-urls=" + peerUrl,
                 "--initial-cluster=default=" + peerUrl,
+                "--max-request-bytes=" + 2 * Limits.VALUE_BYTES_MAX,
                 "--heartbeat-interval=10",
                 "--election-timeout=100",
                 "--bcrypt-cost=4"));
