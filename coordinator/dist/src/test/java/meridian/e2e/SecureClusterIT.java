@@ -82,6 +82,7 @@ class SecureClusterIT {
     replaceDisk();
     page("leaders").skip("pin-leader", "the pin would keep the scaling page from retiring n2");
     page("sizing").skip("simulate --large", "LargeSimulationTest runs that profile");
+    page("sizing").skip("bench large", "it needs 60 GB of disk space");
     page("alerts").skip("federation evidence", "it needs a federation; FederationPageIT runs it");
     page("rebuild").skip("offline unfence", "RecoveryIT runs it");
     page("etcd-import").skip("--prefix", "it needs an etcd; EtcdImportTest runs it");
@@ -136,6 +137,7 @@ class SecureClusterIT {
     var ada = runner.attempt(page.take("--tls certs/ada"), "put cart/1 pear", "get alice");
     assertEquals("ok\n", ada.out(), ada::err);
     assertNotEquals(0, ada.exitCode(), "ada has no right to read alice");
+    runner.run(page.takeSection("Encryption at rest"));
   }
 
   private void monitor(Page page) throws Exception {
