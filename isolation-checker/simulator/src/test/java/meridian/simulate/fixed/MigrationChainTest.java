@@ -30,7 +30,9 @@ import meridian.paxos.FastPathSettings;
 import meridian.program.Program;
 import meridian.shard.ShardNode;
 import meridian.shard.Tuning;
+import meridian.simulate.cluster.SimStores;
 import meridian.simulate.kernel.Machine;
+import meridian.storage.tables.TableOptions;
 import meridian.txn.CallbackResult;
 import meridian.txn.Entry;
 import meridian.txn.Moment;
@@ -199,6 +201,12 @@ class MigrationChainTest {
   @Test
   @Tag("slow")
   void eachCallHappensOnceAndAKeptSnapshotStays() {
+    // With the simulator's tiny tables, a merge that has kept outcomes delays the next by dozens of
+    // flushes. Each server gets the shipped sizes at its restart.
+    for (NodeId id : SERVERS) {
+      var stores = (SimStores) cluster.world.machine(id).disk().stores();
+      stores.disk().configure(TableOptions.DEFAULT, () -> false);
+    }
     for (int client = 0; client < 8; client++) {
       call(client % 2);
     }
