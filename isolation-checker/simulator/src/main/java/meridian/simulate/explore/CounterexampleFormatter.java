@@ -108,7 +108,8 @@ final class CounterexampleFormatter {
       case Command.OnePhase o -> "OnePhase(" + name(o.part().txn()) + ")";
       case Command.Fence f -> "Fence(" + name(f.txn()) + ")";
       case Command.Decide d -> "Decide(" + name(d.txn()) + ", " + word(d.decision()) + ")";
-      case Command.CommitBatch batch -> "CommitBatch(" + batch.members().size() + ")";
+      case Command.CommitBatch batch ->
+          "Group" + batch.members().stream().map(member -> command(member)).toList();
       case Command.ClosedTimestamp t -> "ClosedTimestamp";
       case Command.Collect c -> "Collect";
       case Command.Remap r ->

@@ -101,6 +101,7 @@ record ReplicaView(
 
   static Optional<LogEntry> vote(List<LogEntry> entries, TxnId txn) {
     return entries.reversed().stream()
+        .flatMap(entry -> entry.unbatched().reversed().stream())
         .filter(
             entry ->
                 switch (entry.command()) {
@@ -120,6 +121,7 @@ record ReplicaView(
   /// How many entries are votes on a transaction.
   long votes(TxnId txn) {
     return entries.stream()
+        .flatMap(entry -> entry.unbatched().stream())
         .filter(entry -> voted(entry.command()).filter(txn::equals).isPresent())
         .count();
   }
