@@ -162,8 +162,9 @@ class ParcelSchedulesTest {
   /// the values to a third shard, and fails before it has sent the deletion (rule H3).
   @Test
   void aCopyOfAttachedKeysRevivesNoValueThatOtherReplicasHaveCollected() {
+    // The others must collect before A has been stuck for so long that it declines the seal.
     Settings settings =
-        Settings.builder().collectMicros(200_000).snapshotMillis(2_000).txnMillisMax(2_000).build();
+        Settings.builder().collectMicros(200_000).snapshotMillis(500).txnMillisMax(500).build();
     fixture =
         new TransferFixture(
             Tuning.builder().settings(settings).flushEntries(1).flushMicros(1).build());
@@ -185,6 +186,7 @@ class ParcelSchedulesTest {
     fixture.machines.get(A).isStuck = false;
     awaitOwnership(MOVED, A, B, C);
     assertTrue(target(A).group().leading().isPresent());
+    assertTrue(target(A).shardState().hasAnyKeyIn(deleted), "its parcel has the garbage");
 
     var third = new ShardId(3);
     KeyRange last = KeyRange.from(Key.utf8("w"));
