@@ -15,6 +15,7 @@ import meridian.participant.maintenance.KeyExpirer;
 import meridian.participant.maintenance.LedgerChainStarter;
 import meridian.participant.migration.Resharding;
 import meridian.participant.stage.StageHandler;
+import meridian.participant.stage.StageLeases;
 import meridian.participant.turn.TurnMaintenance;
 import meridian.participant.vote.Leadership;
 import meridian.participant.vote.Voter;
@@ -34,7 +35,7 @@ final class LeaderTerm {
   private final List<LeaderTask> tasks;
 
   /// Creates the voter and the tasks. `leaderless` and `inputPruning` are passed in and outlive the
-  /// term, because followers need them too.
+  /// term, because followers need them too. So does `stageLeases`, for the next term.
   LeaderTerm(
       Settings settings,
       Group group,
@@ -43,12 +44,13 @@ final class LeaderTerm {
       Leadership leadership,
       LeaderlessParticipant leaderless,
       LeaderTask inputPruning,
+      StageLeases stageLeases,
       RandomGenerator random) {
     this.voter = new Voter(settings, group, shardState, electorate);
     this.expirer = new KeyExpirer(settings, group, shardState, voter, leadership, random);
     this.resharding = new Resharding(group, shardState, voter, random);
     this.turns = new TurnMaintenance(voter.turns(), group, group.log().slotLast() <= 1);
-    this.stages = new StageHandler(group, shardState, voter);
+    this.stages = new StageHandler(group, shardState, voter, stageLeases);
     this.tasks =
         List.of(
             turns,

@@ -37,6 +37,7 @@ import meridian.participant.migration.UnconfirmedMigrationDetector;
 import meridian.participant.read.ReadHandler;
 import meridian.participant.recovery.FastPathRecovery;
 import meridian.participant.recovery.TxnRecovery;
+import meridian.participant.stage.StageLeases;
 import meridian.participant.turn.RecentRenewals;
 import meridian.participant.vote.DecisionHandler;
 import meridian.participant.vote.Elector;
@@ -79,6 +80,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   private final VoteOutbox outbox = new VoteOutbox();
 
   private final RecentRenewals renewals = new RecentRenewals();
+  private final StageLeases stageLeases = new StageLeases();
   private final Elector elector;
   private final LeaderlessParticipant leaderless;
 
@@ -503,6 +505,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
             leadership,
             leaderless,
             inputPruning,
+            stageLeases,
             random);
     leadership.lead(term);
     Voter voter = term.voter();

@@ -2,7 +2,6 @@ package meridian.participant.stage;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -62,19 +61,23 @@ public final class StageHandler implements LeaderTask {
   private final ShardState shardState;
   private final Voter voter;
   private final StageLocks locks;
+  private final StageLeases leases;
   private final BlockAdmitter admitter;
   private final NavigableMap<TxnId, BlockQueue> queues = new TreeMap<>();
   private final List<Awaiting> awaiting = new ArrayList<>();
 
-  /// When this leader has last heard of each stage and queue.
-  private final NavigableMap<TxnId, Long> heardMicros = new TreeMap<>();
-
-  public StageHandler(Group group, ShardState shardState, Voter voter) {
+  public StageHandler(Group group, ShardState shardState, Voter voter, StageLeases leases) {
     this.group = group;
     this.shardState = shardState;
     this.voter = voter;
     this.locks = voter.tail().stages();
+    this.leases = leases;
     this.admitter = new BlockAdmitter(group, shardState, voter);
+  }
+
+  @Override
+  public void start(Effects out) {
+    leases.begin(group.logBallot(), group.log());
   }
 
   /// Handles a request. This replica must be the active leader.
@@ -84,7 +87,7 @@ public final class StageHandler implements LeaderTask {
     TxnId id = m.stage();
     Optional<StageAnswer> answer = gone(id).or(() -> obstacle(id, clock));
     if (answer.isEmpty()) {
-      heardMicros.put(id, now.monotonicMicros());
+      leases.renew(id, now);
       answer =
           switch (m.request()) {
             case StageRequest.Block block ->
@@ -141,6 +144,10 @@ public final class StageHandler implements LeaderTask {
 
   /// Describes a stage as the applied state has it.
   private StageAnswer state(TxnId id) {
+    if (!group.barrierChosen()) {
+      // The answer would promise a lease, although the next leader may not learn of this term.
+      return retry("its leader is not established yet");
+    }
     long slot = RebuiltShardReadGuard.marked(shardState.slot(), group.logBallot());
     return gone(id)
         .or(
@@ -307,7 +314,7 @@ public final class StageHandler implements LeaderTask {
   @Override
   public void tick(Timestamp clock, Now now, Effects out) {
     admitter.tick(now);
-    if (!group.mayPropose() || (locks.isEmpty() && heardMicros.isEmpty())) {
+    if (!group.mayPropose() || (locks.isEmpty() && leases.isEmpty())) {
       return;
     }
     expire(now, out);
@@ -318,20 +325,17 @@ public final class StageHandler implements LeaderTask {
 
   /// Drops the open stages whose leases have ended, or that a rebuild may have damaged.
   private void expire(Now now, Effects out) {
-    long micros = now.monotonicMicros();
     for (Stage stage : locks.logged().all()) {
-      heardMicros.merge(stage.id(), micros, (heard, _) -> stage.isOpen() ? heard : micros);
+      if (!stage.isOpen() || !leases.contains(stage.id())) {
+        leases.renew(stage.id(), now);
+      }
       if (stage.isOpen() && StageVotes.predatesRebuild(stage, group)) {
         drop(stage.id(), RebuiltShardReadGuard.LOST, out);
       }
     }
-    for (Map.Entry<TxnId, Long> heard : new TreeMap<>(heardMicros).entrySet()) {
-      TxnId id = heard.getKey();
-      if (micros - heard.getValue() >= 1_000 * StageRequest.LEASE_MILLIS) {
-        heardMicros.remove(id);
-        discardQueue(id);
-        locks.logged().find(id).ifPresent(_ -> drop(id, EXPIRED, out));
-      }
+    for (TxnId id : leases.takeEnded(now)) {
+      discardQueue(id);
+      locks.logged().find(id).ifPresent(_ -> drop(id, EXPIRED, out));
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import meridian.codec.MessageCodec;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.entry.Ballot;
 import meridian.model.ChangeCursor;
 import meridian.model.HiddenKeys;
 import meridian.model.Isolation;
@@ -43,6 +44,7 @@ import meridian.model.Write;
 import meridian.node.Input;
 import meridian.participant.group.Settings;
 import meridian.participant.leaderless.LeaderlessFixture;
+import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture;
 import meridian.shard.TransferFixture.Letter;
 import meridian.shard.Tuning;
@@ -302,6 +304,70 @@ class StageReplicasTest {
     assertEquals(
         List.of(),
         net.machines.get(A).state.piece(target, HiddenKeys.ALL, Timestamp.MAX, 1).rows());
+  }
+
+  @Test
+  void aLeaseEndsAlthoughItsLeaderKeepsBeginningBallots() {
+    store(newId(), 1, List.of(put("k", 1)));
+
+    for (int i = 0; i < 4; i++) {
+      assertFalse(state(A).stages().isEmpty());
+      Ballot ballot = net.machines.get(A).replica().group().logBallot();
+      var wanted = new PaxosMessage.BallotWanted(SHARD, ballot);
+      net.step(A, new Input.Deliver(B, Timestamp.ZERO, wanted));
+      net.run(3_000_000, ALL);
+      assertTrue(ballot.isBelow(state(A).barrier()) && net.leads(A));
+    }
+
+    assertTrue(state(A).stages().isEmpty());
+  }
+
+  @Test
+  void aReturningLeaderBeginsAFullLease() {
+    TxnId stage = newId();
+    store(stage, 1, List.of(put("k", 1)));
+    net.run(7_000_000, ALL);
+    handOver(A, B);
+    assertTrue(renew(B, stage) instanceof StageAnswer.Stored);
+
+    handOver(B, A);
+    net.run(8_000_000, ALL);
+
+    assertFalse(state(A).stages().isEmpty());
+  }
+
+  @Test
+  void aLeaderRenewsNoLeaseBeforeItsBarrierIsChosen() {
+    TxnId stage = newId();
+    store(stage, 1, List.of(put("k", 1)));
+    net.run(500_000, ALL);
+    net.lost = letter -> letter.message() instanceof PaxosMessage.Accept && letter.from().equals(B);
+    handOver(A, B);
+
+    assertTrue(renew(B, stage) instanceof StageAnswer.Retry);
+
+    net.lost = _ -> false;
+    net.run(500_000, ALL);
+    assertTrue(renew(B, stage) instanceof StageAnswer.Stored);
+  }
+
+  private void handOver(NodeId from, NodeId to) {
+    var transfer = new PaxosMessage.TransferLeader(SHARD, to);
+    net.step(from, new Input.Deliver(CLIENT, Timestamp.ZERO, transfer));
+    net.run(200_000, ALL);
+    assertTrue(net.machines.get(to).replica().group().mayPropose());
+  }
+
+  private StageAnswer renew(NodeId leader, TxnId stage) {
+    net.letters.clear();
+    var request = new ParticipantMessage.ToStage(SHARD, 1, stage, new StageRequest.Renew());
+    net.step(leader, new Input.Deliver(CLIENT, Timestamp.ZERO, request));
+    return net.letters.stream()
+        .map(Letter::message)
+        .filter(CoordinatorMessage.FromStage.class::isInstance)
+        .map(message -> ((CoordinatorMessage.FromStage) message).answer())
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

@@ -87,6 +87,7 @@ record Fingerprint(long high, long low) {
           "meridian.coordinate.read.TurnRouter",
           // No exploration has a large transaction.
           "meridian.coordinate.commit.StageRelay",
+          "meridian.participant.stage.StageLeases",
           // No exploration uses watches.
           "meridian.watch.replica.ChangeRequestHandler",
           "meridian.participant.maintenance.WatchTimestampCloser",
