@@ -8,6 +8,7 @@ import static meridian.simulate.workload.SqlWorkload.together;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.workload.Workload.Sql;
 
@@ -75,12 +76,10 @@ final class ReadCommittedScripts {
     // Stale reads need a fault instead of a collision, so they are tried in every round.
     return switch (chance.percent(25) ? Promise.FRESHNESS : promise) {
       case EXCLUSION -> {
-        Sql pause = readMeter(0, METER_READS.getFirst());
+        int id = scripts;
         String lock = chance.pick(LOCKS);
-        Sql book = scripts % 4 == 0 ? countTwice(scripts, pause) : book(scripts, lock);
-        yield chance.percent(80)
-            ? atReadCommitted(together(List.of(book, pause, pause, pause)))
-            : together(List.of(book));
+        UnaryOperator<Sql> book = pause -> id % 4 == 0 ? countTwice(id, pause) : book(id, lock);
+        yield chance.percent(80) ? holdAtReadCommitted(book) : holdAtDefaultLevel(book);
       }
       case FRESHNESS -> {
         int id = scripts % METERS;
@@ -89,6 +88,25 @@ final class ReadCommittedScripts {
         yield chance.percent(25) ? reads : advanceMeter(id, reads);
       }
       case NO_ORPHANS -> deleteNewParent(100 + scripts);
+    };
+  }
+
+  /// Runs work that takes a lock, and holds that for some more reads.
+  ///
+  /// @param work gets a read with which it can let time pass
+  Sql holdAtReadCommitted(UnaryOperator<Sql> work) {
+    Sql pause = readMeter(0, METER_READS.getFirst());
+    return atReadCommitted(together(List.of(work.apply(pause), pause, pause, pause)));
+  }
+
+  /// Runs work that takes a lock in a transaction with one snapshot. Its reads must show what was
+  /// acknowledged before BEGIN, but may miss later commits.
+  Sql holdAtDefaultLevel(UnaryOperator<Sql> work) {
+    String query = METER_READS.getFirst().formatted(0);
+    return sql -> {
+      int least = acknowledged[0];
+      Sql pause = within -> expectAtLeast(least, query, "at the default level", within);
+      together(List.of(work.apply(pause))).run(sql);
     };
   }
 
@@ -124,7 +142,7 @@ final class ReadCommittedScripts {
     };
   }
 
-  private Sql advanceMeter(int id, Sql then) {
+  Sql advanceMeter(int id, Sql then) {
     return sql -> {
       String n =
           sql.execute("update meter set n = n + 1 where id = " + id + " returning n").getFirst();
@@ -135,15 +153,15 @@ final class ReadCommittedScripts {
 
   private Sql readMeter(int id, String template) {
     String query = template.formatted(id);
-    return sql -> {
-      int least = acknowledged[id];
-      int found = Integer.parseInt(sql.execute(query).getFirst());
-      if (found < least) {
-        faults.accept(
-            "at READ COMMITTED, `%s` returned %d after %d was acknowledged"
-                .formatted(query, found, least));
-      }
-    };
+    return sql -> expectAtLeast(acknowledged[id], query, "at READ COMMITTED", sql);
+  }
+
+  private void expectAtLeast(int least, String query, String level, SqlClient sql) {
+    int found = Integer.parseInt(sql.execute(query).getFirst());
+    if (found < least) {
+      faults.accept(
+          "%s, `%s` returned %d after %d was acknowledged".formatted(level, query, found, least));
+    }
   }
 
   /// Deletes a parent while the next script adds a child to it. The reads give that script time to
