@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
@@ -79,8 +80,8 @@ public final class LockTable {
     }
   }
 
-  /// Returns the ranges that a part locks as a whole. The vote on a stage locks its span (rule
-  /// L45).
+  /// Returns the ranges that a part locks as a whole. The table knows only the span of a stage, and
+  /// [LogTail#conflicts] narrows that to its keys (rule L45).
   private static List<KeyRange> lockedRanges(TxnPart part) {
     Optional<Write.Staged> stage = part.staged();
     return stage.isPresent() ? List.of(stage.get().keys()) : part.deletedRanges();
@@ -216,12 +217,27 @@ public final class LockTable {
 
   /// Returns whether any transaction in the table writes within a range.
   public boolean writesIn(KeyRange range) {
+    return writesIn(range, _ -> true);
+  }
+
+  /// As [#writesIn(KeyRange)], but a part whose locked ranges overlap the range counts only if it
+  /// passes a test.
+  boolean writesIn(KeyRange range, Predicate<TxnPart> counts) {
     if (isEmpty()) {
       return false;
     }
     NavigableMap<TxnId, Key> found = new TreeMap<>();
     writersIn(range, found);
-    return !found.isEmpty() || (!deleters.isEmpty() && deletedRanges().anyMatch(range::overlaps));
+    if (!found.isEmpty()) {
+      return true;
+    }
+    for (Map.Entry<TxnId, List<KeyRange>> deleter : deleters.entrySet()) {
+      if (Loops.any(deleter.getValue(), range::overlaps)
+          && counts.test(part(deleter.getKey()).orElseThrow())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void writersIn(KeyRange range, NavigableMap<TxnId, Key> found) {

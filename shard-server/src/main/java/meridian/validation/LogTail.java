@@ -548,10 +548,25 @@ public final class LogTail {
     return locks.inOrderOfAge().stream().anyMatch(part -> !part.writes().isEmpty());
   }
 
+  /// Returns the transactions of a table that conflict with a part, each with one key. A stage
+  /// counts with its keys instead of its span. Otherwise a transaction that waits for an
+  /// unavailable shard would stop all others between its first and last key (rule L45).
+  public NavigableMap<TxnId, Key> conflicts(LockTable table, TxnPart part) {
+    NavigableMap<TxnId, Key> found = table.conflicts(part);
+    if (!stages.isEmpty()) {
+      found.keySet().removeIf(txn -> areApart(part, table.part(txn).orElseThrow()));
+    }
+    return found;
+  }
+
+  private boolean areApart(TxnPart one, TxnPart other) {
+    return stages.spares(one, other) || stages.spares(other, one);
+  }
+
   /// Returns whether a range has undecided or unapplied writes, so that its applied state may be
   /// outdated.
   public boolean isUnsettled(KeyRange range) {
-    return locks.writesIn(range)
+    return locks.writesIn(range, writer -> !stages.spares(writer, range))
         || stages.isCommittingIn(range)
         || writes.hasAnyIn(range)
         || (!tombstones.isEmpty()

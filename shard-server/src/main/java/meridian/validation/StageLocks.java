@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import meridian.entry.Command;
 import meridian.entry.Stage;
 import meridian.entry.Stages;
@@ -210,6 +211,42 @@ public final class StageLocks {
     return locks.locked(block.span, true).isEmpty()
         ? Optional.empty()
         : conflict(block.content.reads(), block.content.writes(), locks);
+  }
+
+  /// Whether a block conflicts with a stage that has a vote, but no decision.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a staged row is damaged
+  public boolean conflictsWithVoted(Block block) {
+    return Loops.any(
+        logged.all(),
+        stage ->
+            !stage.isOpen() && stage.committed().isEmpty() && conflict(stage, block).isPresent());
+  }
+
+  /// Whether a part commits a stage that has no conflict with an ordinary part, although that may
+  /// lie within its span (rule L45).
+  boolean spares(TxnPart voter, TxnPart other) {
+    return other.staged().isEmpty()
+        && isFree(voter, locks -> conflict(other.reads(), other.writes(), locks));
+  }
+
+  /// Whether a part commits a stage that writes nothing in a range.
+  boolean spares(TxnPart voter, KeyRange keys) {
+    return isFree(voter, locks -> locks.locked(keys, false));
+  }
+
+  /// Whether a part commits a stage among whose locks a search finds nothing. If a row is damaged,
+  /// the whole span counts as locked.
+  private boolean isFree(TxnPart voter, Function<Locks, Optional<Key>> search) {
+    try {
+      return voter
+          .staged()
+          .flatMap(receipt -> logged.find(receipt.stage()))
+          .filter(stage -> stage.committed().isEmpty() && search.apply(locksOf(stage)).isEmpty())
+          .isPresent();
+    } catch (CorruptRecord damaged) {
+      return false;
+    }
   }
 
   private static Optional<Key> conflict(List<Observed> reads, List<Write> writes, Locks locks) {

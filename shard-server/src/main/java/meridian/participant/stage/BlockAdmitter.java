@@ -197,9 +197,9 @@ final class BlockAdmitter {
   }
 
   /// Whether a transaction that has a vote writes any of a block's keys. Readers do not count,
-  /// since the stage's own vote awaits them (rule L45).
+  /// since the stage's own vote awaits them (rule L45), unless they are stages too (rule L44).
   private boolean awaitsWriters(TxnId id, StageLocks.Block first, Timestamp clock) {
-    if (locks.isCommittingIn(first.span())) {
+    if (locks.isCommittingIn(first.span()) || locks.conflictsWithVoted(first)) {
       return true;
     }
     if (!tail.locks().writesIn(first.span())) {
@@ -208,7 +208,7 @@ final class BlockAdmitter {
     StageRequest.Append block = first.content();
     List<Observed> keys = new ArrayList<>(block.reads());
     block.writes().forEach(write -> keys.add(new Observed(write.keys(), 0)));
-    return !tail.locks().conflicts(part(id, block, keys, List.of(), clock)).isEmpty();
+    return !tail.conflicts(tail.locks(), part(id, block, keys, List.of(), clock)).isEmpty();
   }
 
   /// Applies wait-die between stages (rule L44). A block that an older stage waits to log counts as

@@ -267,9 +267,8 @@ public final class Voter {
             out);
       }
     }
-    NavigableMap<TxnId, Key> obstacles = tail.locks().conflicts(part);
-    waiting
-        .conflicts(part)
+    NavigableMap<TxnId, Key> obstacles = tail.conflicts(tail.locks(), part);
+    tail.conflicts(waiting, part)
         .forEach(
             (txn, key) -> {
               if (txn.isOlderThan(part.txn())) {
@@ -341,7 +340,7 @@ public final class Voter {
 
   /// Whether a transaction or a stage has locked a key that the leader itself wants to write.
   public boolean isLocked(TxnPart own) {
-    return !tail.locks().conflicts(own).isEmpty()
+    return !tail.conflicts(tail.locks(), own).isEmpty()
         || tail.stages().lockedAmong(own.writes()).isPresent()
         || isBehindStageCommit(own)
         || Loops.any(own.writes(), write -> installer.isPending(write.key()));

@@ -230,6 +230,84 @@ class StageTest {
   }
 
   @Test
+  void aVoteLeavesTheOtherKeysOfItsSpanFree() {
+    stage.hold(leader.sees("b")).write(deleteRange("e", "g")).write(put("a", "1"), put("h", "1"));
+    TxnId txn = stage.vote(stage.receipt());
+
+    for (String key : List.of("a", "b", "f", "h")) {
+      assertTrue(isLocked(leader, put(key, "x")), key);
+    }
+    for (Observed read : List.of(leader.sees("a"), leader.sees("f"), leader.sees("g", "i"))) {
+      assertTrue(leader.refusal(ordinary(leader, leader.txn(), List.of(read))).isPresent());
+    }
+    TxnId other = ordinary(leader, leader.txn(), List.of(leader.sees("b", "e")), put("c", "2"));
+    assertTrue(leader.isPrepared(other));
+    leader.commit(txn, leader.ts(txn));
+    leader.commit(other, leader.ts(other));
+    install(leader);
+    assertEquals(Map.of("a", "1", "c", "2", "h", "1"), values(leader));
+  }
+
+  @Test
+  void aVoteAwaitsNoOtherKeyOfItsSpan() {
+    stage.write(put("a", "1"), put("d", "1"));
+    leader.prepared(oldest, List.of(leader.sees("b")), put("c", "2"));
+
+    assertTrue(leader.isPrepared(stage.vote(stage.receipt())));
+  }
+
+  @Test
+  void aWaitingVoteLeavesTheOtherKeysOfItsSpanFree() {
+    stage.write(put("a", "1"), put("c", "1"));
+    leader.prepared(oldest, List.of(leader.sees("a")));
+    assertEquals(List.of(), leader.about(stage.vote(stage.receipt())));
+
+    assertFalse(isLocked(leader, put("b", "x")));
+  }
+
+  @Test
+  void aKeyExpiresWithinTheSpanOfAVote() {
+    var expiring = new Write.Put(Key.utf8("b"), Value.utf8("x"), new Lifetime.Ttl(1_000));
+    ordinary(leader, oldest, List.of(), expiring);
+    leader.commit(oldest, leader.ts(oldest));
+    stage.write(put("a", "1"), put("c", "1")).vote(stage.receipt());
+
+    passSeconds(3);
+
+    assertEquals(Map.of(), values(leader));
+  }
+
+  @Test
+  void aStrictReadAwaitsOnlyTheWritesOfAVote() {
+    stage.hold(leader.sees("b")).write(put("a", "1"), put("c", "1")).vote(stage.receipt());
+
+    assertTrue(isReadAtOnce(1, "b"));
+    assertFalse(isReadAtOnce(2, "c"));
+  }
+
+  private boolean isReadAtOnce(long id, String key) {
+    List<Reading.Range> ranges = List.of(Reading.Range.point(Key.utf8(key)));
+    leader.ask(
+        new ParticipantMessage.ReadRequest(
+            SHARD, 3, id, ranges, Reading.Mode.STRICT, Timestamp.ZERO, false));
+    leader.confirm();
+    return !leader.take(CoordinatorMessage.ReadReply.class).isEmpty();
+  }
+
+  @Test
+  void aBlockAwaitsOnlyTheKeysOfAnotherStagesVote() {
+    stage.hold(leader.sees("c")).write(put("a", "1"), put("d", "1"));
+    TxnId txn = stage.vote(stage.receipt());
+    var other = new StagedTxn(leader).hold(leader.sees("c")).write(put("b", "2"));
+
+    assertInstanceOf(StageAnswer.Queued.class, other.append(List.of(), put("c", "2")));
+    leader.commit(txn, leader.ts(txn));
+    step(leader);
+
+    assertInstanceOf(StageAnswer.Stored.class, other.answers().getLast());
+  }
+
+  @Test
   void laterWritersExceedTheCommitOfAHeldRead() {
     TxnId txn = stage.hold(leader.sees("a", "c")).vote(stage.receipt());
     Timestamp ts = leader.clock().plusMillis(300);
