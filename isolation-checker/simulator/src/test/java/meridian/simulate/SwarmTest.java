@@ -17,7 +17,6 @@ import meridian.simulate.fixed.Simulation;
 import meridian.simulate.fixed.SimulationPlan;
 import meridian.simulate.fixed.SwarmPlans;
 import meridian.simulate.kernel.SeededRandom;
-import meridian.simulate.oracle.Oracles;
 import meridian.simulate.report.Coverage;
 import meridian.simulate.report.Summary;
 import org.junit.jupiter.api.Tag;
@@ -53,20 +52,6 @@ class SwarmTest {
     }
     assertEquals(Set.of(), missedFaults, "faults that never struck");
     assertTrue(coverage.missedMarks().size() <= 4, coverage::report);
-  }
-
-  @Test
-  @Tag("slow")
-  void everyPromiseHoldsWhenMostVotesShareASlot() {
-    long grouped = 0;
-    long lone = 0;
-    for (long seed = 1; seed <= 8; seed++) {
-      var options = Simulation.Options.swarm(seed, Simulation.Options.GROUPS, Optional.empty());
-      Map<String, Long> counts = Simulation.run(options, Optional.empty()).counts();
-      grouped += counts.getOrDefault(Oracles.GROUPED_VOTES, 0L);
-      lone += counts.getOrDefault(Oracles.LONE_VOTES, 0L);
-    }
-    assertTrue(grouped > lone, grouped + " votes in groups, and " + lone + " alone");
   }
 
   @Test

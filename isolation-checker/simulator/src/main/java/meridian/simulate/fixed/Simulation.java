@@ -15,6 +15,7 @@ import meridian.model.ShardMap;
 import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.participant.group.Settings;
+import meridian.paxos.FastPathSettings;
 import meridian.simulate.cluster.AdminCommandSender;
 import meridian.simulate.cluster.AvailabilityProbe;
 import meridian.simulate.cluster.ClusterProfile;
@@ -231,6 +232,10 @@ public final class Simulation {
   /// claim for 35 s, so such a run is several times as long.
   private static final long COLLECTION_CHECK_EVERY = 10 * APPLICATIONS_EVERY;
 
+  /// One seed of the groups workload in this many may have a fast path. A vote that is requested on
+  /// that path joins no group (rule E6), so such a run has few groups.
+  private static final long FAST_GROUPS_EVERY = 8;
+
   /// The time limit for scrubbing all keys.
   private static final long SCRUB_AT_MOST = 600 * SECONDS;
 
@@ -334,6 +339,9 @@ public final class Simulation {
     }
     if (options.workload().equals(Options.GROUPS)) {
       drawn = SwarmPlans.withCrowd(drawn);
+      if (options.electors().isEmpty() && options.seed() % FAST_GROUPS_EVERY != 0) {
+        drawn = drawn.with(drawn.tuning().withFastPath(FastPathSettings.OFF));
+      }
     }
     if (options.missesDeletions()) {
       drawn = SwarmPlans.forMissedDeletions(drawn);
