@@ -18,11 +18,13 @@ import meridian.client.PermanentException;
 import meridian.client.ReadTransaction;
 import meridian.client.RetriableException;
 import meridian.client.Transaction;
+import meridian.client.Work;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.StageRequest;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.txn.ClientMessage;
@@ -139,6 +141,46 @@ class StagedTransactionTest {
                   : reply);
       assertEquals(Optional.of(Value.utf8("new")), tx.get(key("m")));
     }
+  }
+
+  @Test
+  void aWaitForAnotherStageEndsAtTheTimeout() {
+    Database younger = cluster.connect(SERVERS.getFirst(), 2).database();
+    List<OpenTransaction> holders = new ArrayList<>();
+    Work<Boolean, RuntimeException> blocked =
+        tx -> {
+          cluster.pass(100); // Only the older transaction waits (rule L44).
+          holders.add(younger.begin(Duration.ofSeconds(50)));
+          put(holders.getLast(), "2", "a", "b", "c", "d");
+          cluster.pass(100);
+          return put(tx, "1", "a", "b", "c");
+        };
+
+    assertTimesOut(blocked, "waiting for another transaction");
+
+    holders.getFirst().commit();
+    assertEquals("a=2 b=2 c=2 d=2", other.transact(StagedTransactionTest::contents));
+  }
+
+  @Test
+  void retriesBehindAnOlderStageEndAtTheTimeout() {
+    Database older = cluster.connect(SERVERS.getFirst(), 2).database();
+    put(older.begin(Duration.ofSeconds(50)), "2", "a", "b", "c", "d");
+    cluster.pass(100);
+
+    assertTimesOut(tx -> put(tx, "1", "a", "b", "c"), "locked");
+  }
+
+  private void assertTimesOut(Work<Boolean, RuntimeException> blocked, String cause) {
+    db.delete(key("z")); // The client learns the cluster's time with its first request.
+    Timestamp before = db.now();
+    var failure =
+        assertThrows(
+            RetriableException.class,
+            () -> db.withTimeout(Duration.ofSeconds(3)).transact(blocked));
+    long waitedMillis = db.now().millis() - before.millis();
+    assertTrue(failure.toString().contains(cause), failure::toString);
+    assertTrue(waitedMillis > 2_000 && waitedMillis < 5_000, waitedMillis + " ms");
   }
 
   @Test

@@ -51,6 +51,10 @@ public final class Overflow {
   private boolean isAllowed;
   private boolean isPaused;
   private boolean mayOutlast;
+
+  /// Whether the caller limits its waits itself, as SQL does with `statement_timeout`.
+  private boolean isTimedByCaller;
+
   private boolean hasAskedForVersion;
 
   /// Whether the attempt has left a snapshot, and so must keep all its reads consistent by holds.
@@ -82,9 +86,16 @@ public final class Overflow {
     isPaused = pauses;
   }
 
-  /// Lets a first attempt that is merely slow last as long as a large one.
+  /// Lets a first attempt that is merely slow last as long as a large one, and lets its blocks wait
+  /// for locks beyond the timeout. The caller must then end it in time.
   public void outlastTimeout() {
+    isTimedByCaller = true;
     mayOutlast = true;
+  }
+
+  /// Whether another limit than the timeout of one operation ends a wait for locks (rule L71).
+  boolean mayAwaitLocks() {
+    return isTimedByCaller || run.hasLifetime();
   }
 
   /// Whether the cluster can take a transaction of any size from this attempt.
@@ -324,7 +335,7 @@ public final class Overflow {
 
   private void open() {
     run.onLarge(attempt);
-    var stages = new Stages(attempt, run);
+    var stages = new Stages(attempt, run, this::mayAwaitLocks);
     staged = Optional.of(new Staged(stages, new StagedReads(stages)));
     if (run.isolation().validatesReads() && run.canReadLater()) {
       hasLeftSnapshot = attempt.leaveSnapshot();

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import meridian.model.AbortReason;
@@ -29,13 +30,19 @@ final class StageCalls {
 
   private final TxnRetryLoop run;
   private final RequestRegistry requests;
+  private final BooleanSupplier mayAwaitLocks;
   private final Consumer<Failure> whenFailed;
   private final Set<Call> pending = new LinkedHashSet<>();
 
   /// The epoch in which the attempt has read its snapshot or used a stage (rule L65).
   private Optional<Long> epochId;
 
-  StageCalls(TxnRetryLoop run, Optional<Long> epochId, Consumer<Failure> whenFailed) {
+  StageCalls(
+      TxnRetryLoop run,
+      Optional<Long> epochId,
+      BooleanSupplier mayAwaitLocks,
+      Consumer<Failure> whenFailed) {
+    this.mayAwaitLocks = mayAwaitLocks;
     this.run = run;
     this.requests = run.session().requests();
     this.epochId = epochId;
@@ -46,8 +53,8 @@ final class StageCalls {
     return epochId;
   }
 
-  /// Sends a request that must be answered within the timeout of one operation, unless it waits for
-  /// a lock.
+  /// Sends a request that must be answered within the timeout of one operation, unless it may wait
+  /// longer for a lock.
   Call send(LongFunction<ClientMessage.OfStages> request, Consumer<ClientMessage.Reply> then) {
     var call = new Call(request, then, true);
     call.send();
@@ -125,7 +132,9 @@ final class StageCalls {
           return;
         }
         if (answer instanceof StageAnswer.Queued) {
-          dueMicros = Math.max(dueMicros, run.dueMicros());
+          if (mayAwaitLocks.getAsBoolean()) {
+            dueMicros = Math.max(dueMicros, run.dueMicros());
+          }
           repeat("it was still waiting for another transaction's keys");
           return;
         }

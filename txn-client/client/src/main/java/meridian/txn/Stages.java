@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
 import meridian.model.Isolation;
@@ -70,11 +71,11 @@ final class Stages {
   private Timers.Timer renewal;
   private Timers.Timer confirmation = Timers.Timer.NONE;
 
-  Stages(Attempt attempt, TxnRetryLoop run) {
+  Stages(Attempt attempt, TxnRetryLoop run, BooleanSupplier mayAwaitLocks) {
     this.attempt = attempt;
     this.run = run;
     this.timers = run.session().requests().timers();
-    this.calls = new StageCalls(run, attempt.snapshotEpochId(), this::fail);
+    this.calls = new StageCalls(run, attempt.snapshotEpochId(), mayAwaitLocks, this::fail);
     this.owner = attempt.txn();
     this.renewal = timers.after(RENEWAL_MICROS, this::renew);
   }

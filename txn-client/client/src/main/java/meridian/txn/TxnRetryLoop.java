@@ -67,6 +67,9 @@ final class TxnRetryLoop implements OperationHandle {
   private long attemptedMicros;
   private long overloadDeadlineMicros = Long.MAX_VALUE;
 
+  /// When a large transaction stops retrying after others' locks (rule L71).
+  private long lockedDeadlineMicros = Long.MAX_VALUE;
+
   /// The ranges that the previous attempt read, which the next attempt prefetches unless they are
   /// too large. Reading contended keys one by one gives other writers more time to change them, so
   /// the transaction could abort on every attempt (rule L6).
@@ -242,6 +245,10 @@ final class TxnRetryLoop implements OperationHandle {
 
   long deadlineMicros() {
     return deadlineMicros;
+  }
+
+  boolean hasLifetime() {
+    return options.hasLifetime();
   }
 
   boolean beginsWithStages() {
@@ -733,7 +740,8 @@ final class TxnRetryLoop implements OperationHandle {
       // The queue replaces the backoff, unless a claim has already failed to help.
       long waitMicros =
           retryKeys.isEmpty() || hasClaimed ? requests.jittered(backOffMicros(reason)) : 0;
-      if (attempts < options.attemptsMax() && nowMicros() + waitMicros < retryUntil(reason)) {
+      if (attempts < options.attemptsMax()
+          && nowMicros() + waitMicros < retryUntil(attempt, reason)) {
         expected = new RetryPrefetch(attempt.buffer().toReadAgain(), prefetchStaysValid());
         txn = txn.nextAttempt();
         requests.timers().after(waitMicros, this::attempt);
@@ -777,7 +785,11 @@ final class TxnRetryLoop implements OperationHandle {
         && reason.key().isPresent();
   }
 
-  private long retryUntil(AbortReason reason) {
+  private long retryUntil(Attempt attempt, AbortReason reason) {
+    if (reason.kind() == Kind.LOCK_CONFLICT && wasLarge && !attempt.overflow().mayAwaitLocks()) {
+      lockedDeadlineMicros = Math.min(lockedDeadlineMicros, dueMicros());
+      return lockedDeadlineMicros;
+    }
     if (reason.kind() != Kind.OVERLOADED) {
       return deadlineMicros;
     }

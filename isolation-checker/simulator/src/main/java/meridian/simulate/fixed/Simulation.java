@@ -220,7 +220,6 @@ public final class Simulation {
   private static final long CALM = 6 * SECONDS;
   private static final long CHANGES_AT_MOST = 30 * SECONDS;
   private static final long RECOVERY = 12 * SECONDS;
-  private static final long STAGES_END = RECOVERY + 1_000 * StageRequest.LEASE_MILLIS;
   private static final long SETTLE = 5 * SECONDS;
 
   private static final long COLLECTION_AT_MOST = 90 * SECONDS;
@@ -570,7 +569,7 @@ public final class Simulation {
               Optional.of("the store cannot be read")
                   .filter(any -> phases.currentScript().equals(read)));
     }
-    await(STAGES_END, oracles.replicas()::openStage);
+    await(RECOVERY + 1_000 * StageRequest.LEASE_MILLIS, oracles.replicas()::openStage);
     awaitEqualReplicas();
     await(RECOVERY, this::pendingWork);
     awaitCollection();
@@ -665,21 +664,7 @@ public final class Simulation {
   /// two changes. The loop still ends, because a run has finitely many changes and a watcher may
   /// not receive any of them twice. It also restarts with each step of a schema change.
   private void awaitClients() {
-    awaitAbandonedStages();
     awaitInSteps(RECOVERY, this::pendingWork);
-  }
-
-  /// Waits while a busy client may be locked out by the stage of a crashed one. A shard must keep
-  /// that stage for a lease after its last change of leader (rule L47), and a large transaction
-  /// that needs its keys does not time out meanwhile.
-  private void awaitAbandonedStages() {
-    await(
-        STAGES_END,
-        () ->
-            cluster
-                .clients()
-                .waiting()
-                .flatMap(_ -> oracles.replicas().openStage(cluster.clients()::isAbandoned)));
   }
 
   private void awaitInSteps(long stepMicrosMax, Supplier<Optional<String>> amiss) {

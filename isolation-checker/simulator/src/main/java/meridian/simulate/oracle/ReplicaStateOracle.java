@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,7 +16,6 @@ import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.model.TxnId;
 import meridian.node.ForwardingNode;
 import meridian.node.Node;
 import meridian.shard.ShardNode;
@@ -229,20 +227,14 @@ public final class ReplicaStateOracle implements Observer {
 
   /// Describes a stage that a leader has neither dropped nor installed.
   public Optional<String> openStage() {
-    return openStage(_ -> true);
-  }
-
-  /// Like [#openStage()], but only for the stages with certain ids.
-  public Optional<String> openStage(Predicate<TxnId> counts) {
     return all().stream()
         .filter(one -> one.replica().leader().isPresent())
-        .flatMap(replica -> stages(replica, counts))
+        .flatMap(ReplicaStateOracle::stages)
         .findFirst();
   }
 
-  private static Stream<String> stages(ShardReplica replica, Predicate<TxnId> counts) {
+  private static Stream<String> stages(ShardReplica replica) {
     return replica.shardState().stages().all().stream()
-        .filter(stage -> counts.test(stage.id()))
         .map(
             stage ->
                 "%s in %s on %s".formatted(stage, replica.shard().id(), replica.group().self()));

@@ -3,13 +3,10 @@ package meridian.simulate.workload;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
-import meridian.model.TxnId;
 import meridian.node.Input;
 import meridian.simulate.cluster.SimProcess;
 import meridian.simulate.fault.StreamLost;
@@ -24,11 +21,6 @@ public final class SimClients implements Observer {
   private final SimClient.SharedContext context;
   private final Predicate<NodeId> breaksStreams;
   private final SortedMap<NodeId, SimClient> running = new TreeMap<>();
-
-  /// The session name of each running client, and those of the clients that have crashed.
-  private final SortedMap<NodeId, Long> names = new TreeMap<>();
-
-  private final SortedSet<Long> crashedNames = new TreeSet<>();
   private boolean demandsCeilings;
 
   /// @param breaksStreams whether clients notice the crash of a machine
@@ -66,7 +58,6 @@ public final class SimClients implements Observer {
               boot.chance().split("ceilings")));
     }
     running.put(boot.id(), client);
-    names.put(boot.id(), SimProcess.sessionName(boot));
     return client;
   }
 
@@ -91,11 +82,6 @@ public final class SimClients implements Observer {
         .map(client -> client.getKey() + " still waits for an answer");
   }
 
-  /// Whether the client process that chose an id has crashed.
-  public boolean isAbandoned(TxnId id) {
-    return crashedNames.contains(id.incarnation());
-  }
-
   /// Releases the threads and connections of SQL clients.
   public void close() {
     running.values().forEach(SimClient::abandon);
@@ -104,7 +90,6 @@ public final class SimClients implements Observer {
   @Override
   public void crashed(NodeId machine) {
     Optional.ofNullable(running.remove(machine)).ifPresent(SimClient::abandon);
-    Optional.ofNullable(names.remove(machine)).ifPresent(crashedNames::add);
     if (breaksStreams.test(machine)) {
       Input lost = new Input.Deliver(machine, Timestamp.ZERO, new StreamLost());
       running.keySet().forEach(client -> world.machine(client).arrive(lost));
