@@ -46,8 +46,6 @@ import meridian.txn.Reading;
 import meridian.wire.BadMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests damage that no reachable replica can repair (rules M32, M33). A leads and is damaged, C
 /// lags behind the log, and B has the only intact copy but is down.
@@ -425,9 +423,17 @@ class GapTest {
     a.log.commit(out.writes());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void onlyAFetchThatAcceptsGapsGetsOne(boolean acceptsGaps) {
+  @Test
+  void onlyAFetchThatAcceptsGapsGetsOne() {
+    assertFetchGetsGapIfAccepted(false);
+  }
+
+  @Test
+  void aFetchThatAcceptsGapsGetsOne() {
+    assertFetchGetsGapIfAccepted(true);
+  }
+
+  private void assertFetchGetsGapIfAccepted(boolean acceptsGaps) {
     damage(7);
     continueWithoutB();
     var a = fixture.machines.get(A);

@@ -427,7 +427,7 @@ final class TxnRetryLoop implements OperationHandle {
 
   void onRollback(Attempt attempt) {
     if (isOver) {
-      return; // ending twice would release a snapshot that another reader still needs (rule G5)
+      return; // The attempt has ended, and has released its snapshot (rule G5).
     }
     end(attempt, aborted(Kind.CANCELLED, "rolled back"));
   }

@@ -2,11 +2,13 @@ package meridian.simulate.control;
 
 import static meridian.simulate.control.SimOperator.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.ServerReplacement;
 import meridian.model.NodeId;
@@ -72,6 +74,27 @@ class FounderDisksTest {
 
           List.of(N3, N4, N5).forEach(id -> cluster.world().machine(id).boot());
           operator.awaitIntactReplicas();
+        });
+  }
+
+  /// N8: all members of s2 are in the roster, which does not prove that s2 has started.
+  @Test
+  void aSilentShardCountsAsUnstartedAlthoughItsMembersHaveRun() {
+    play(
+        (cluster, operator) -> {
+          cluster.machine(N5).setWithheld(Optional.of(S2));
+          operator.pause(3 * SECONDS);
+          List.of(N3, N4, N5).forEach(id -> cluster.world().machine(id).crash());
+          SimOperator.Command<String> refusal =
+              server ->
+                  assertThrows(
+                          ChangeRefusedException.class,
+                          () -> server.changeMap("a setting", map -> map))
+                      .toString();
+
+          String answer = operator.ask(N1, refusal).orElseThrow();
+
+          assertTrue(answer.contains("no member of s2 answers"), answer);
         });
   }
 
