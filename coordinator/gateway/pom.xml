@@ -21,6 +21,17 @@
       <artifactId>meridian-server</artifactId>
     </dependency>
     <dependency>
+      <!-- The messages of etcd's API, which the import from etcd uses too. -->
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-backup</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
@@ -76,14 +87,14 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>dev.meridian.internal</groupId>
+          <groupId>dev.meridian</groupId>
           <artifactId>meridian-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>dev.meridian.internal</groupId>
+          <groupId>dev.meridian</groupId>
           <artifactId>meridian-sql</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

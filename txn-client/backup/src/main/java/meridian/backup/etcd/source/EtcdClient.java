@@ -3,6 +3,16 @@ package meridian.backup.etcd.source;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.meridian.etcd.AuthenticateRequest;
+import dev.meridian.etcd.AuthenticateResponse;
+import dev.meridian.etcd.LeaseTimeToLiveRequest;
+import dev.meridian.etcd.LeaseTimeToLiveResponse;
+import dev.meridian.etcd.RangeRequest;
+import dev.meridian.etcd.RangeResponse;
+import dev.meridian.etcd.ResponseHeader;
+import dev.meridian.etcd.WatchCreateRequest;
+import dev.meridian.etcd.WatchRequest;
+import dev.meridian.etcd.WatchResponse;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.client.GrpcClientOptions;
@@ -15,15 +25,6 @@ import java.util.function.Supplier;
 import meridian.backup.BackupException;
 import meridian.backup.ProgressReporter;
 import meridian.backup.Ticker;
-import meridian.backup.etcd.source.EtcdWire.Header;
-import meridian.backup.etcd.source.EtcdWire.LeaseRequest;
-import meridian.backup.etcd.source.EtcdWire.LeaseResponse;
-import meridian.backup.etcd.source.EtcdWire.LoginRequest;
-import meridian.backup.etcd.source.EtcdWire.LoginResponse;
-import meridian.backup.etcd.source.EtcdWire.RangeRequest;
-import meridian.backup.etcd.source.EtcdWire.RangeResponse;
-import meridian.backup.etcd.source.EtcdWire.WatchRequest;
-import meridian.backup.etcd.source.EtcdWire.WatchResponse;
 import meridian.client.grpc.Dial;
 import meridian.client.grpc.Dialling;
 import meridian.exit.ExitCode;
@@ -45,7 +46,7 @@ public final class EtcdClient implements AutoCloseable {
   private final Context loop = vertx.getOrCreateContext();
   private Dial connection;
   private int member;
-  private Optional<LoginRequest> login = Optional.empty();
+  private Optional<AuthenticateRequest> login = Optional.empty();
   private Optional<String> token = Optional.empty();
   private Optional<GrpcCall<WatchResponse>> watch = Optional.empty();
   private Optional<String> clusterId = Optional.empty();
@@ -58,7 +59,8 @@ public final class EtcdClient implements AutoCloseable {
 
   /// Makes all later calls as this user, logging in again whenever the token expires.
   public void useLogin(String user, String password) {
-    login = Optional.of(LoginRequest.newBuilder().setName(user).setPassword(password).build());
+    login =
+        Optional.of(AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
   }
 
   /// Returns the ID of the cluster that answered the first call.
@@ -90,20 +92,20 @@ public final class EtcdClient implements AutoCloseable {
 
   /// Returns a lease's remaining time, rounded up, or empty if it has ended.
   public Optional<Duration> remaining(long lease) {
-    LeaseResponse response =
+    LeaseTimeToLiveResponse response =
         retry(
             () ->
                 start(
                         "Lease/LeaseTimeToLive",
-                        LeaseRequest.newBuilder().setId(lease).build(),
-                        LeaseResponse.parser())
+                        LeaseTimeToLiveRequest.newBuilder().setID(lease).build(),
+                        LeaseTimeToLiveResponse.parser())
                     .take());
     checkCluster(response.getHeader());
     // etcd rounds down, and reports centuries during a change of leader.
-    return response.getTtl() < 0
+    return response.getTTL() < 0
         ? Optional.empty()
         : Optional.of(
-            Duration.ofSeconds(Math.min(response.getTtl() + 1, response.getGrantedTtl())));
+            Duration.ofSeconds(Math.min(response.getTTL() + 1, response.getGrantedTTL())));
   }
 
   /// Starts a watch of the changes after a revision. Only one may be open at a time.
@@ -113,8 +115,8 @@ public final class EtcdClient implements AutoCloseable {
     RangeRequest.Builder range = request(keys, after);
     WatchRequest request =
         WatchRequest.newBuilder()
-            .setCreate(
-                WatchRequest.Create.newBuilder()
+            .setCreateRequest(
+                WatchCreateRequest.newBuilder()
                     .setKey(range.getKey())
                     .setRangeEnd(range.getRangeEnd())
                     .setStartRevision(after)
@@ -155,7 +157,7 @@ public final class EtcdClient implements AutoCloseable {
     }
   }
 
-  private void checkCluster(Header header) {
+  private void checkCluster(ResponseHeader header) {
     String id = Long.toHexString(header.getClusterId());
     if (!clusterId.orElse(id).equals(id)) {
       throw new BackupException(
@@ -176,7 +178,9 @@ public final class EtcdClient implements AutoCloseable {
           token =
               login.map(
                   user ->
-                      start("Auth/Authenticate", user, LoginResponse.parser()).take().getToken());
+                      start("Auth/Authenticate", user, AuthenticateResponse.parser())
+                          .take()
+                          .getToken());
         }
         return call.get();
       } catch (CallException failure) {

@@ -1,8 +1,8 @@
 package meridian.backup.etcd.source;
 
+import dev.meridian.etcd.KeyValue;
 import java.util.Optional;
 import meridian.backup.Row;
-import meridian.backup.etcd.source.EtcdWire.KeyValue;
 import meridian.model.Key;
 import meridian.model.Value;
 

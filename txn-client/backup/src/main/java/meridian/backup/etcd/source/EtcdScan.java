@@ -1,15 +1,15 @@
 package meridian.backup.etcd.source;
 
 import com.google.protobuf.ByteString;
+import dev.meridian.etcd.KeyValue;
+import dev.meridian.etcd.RangeRequest;
+import dev.meridian.etcd.RangeResponse;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.backup.BackupException;
-import meridian.backup.etcd.source.EtcdWire.KeyValue;
-import meridian.backup.etcd.source.EtcdWire.RangeRequest;
-import meridian.backup.etcd.source.EtcdWire.RangeResponse;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
 

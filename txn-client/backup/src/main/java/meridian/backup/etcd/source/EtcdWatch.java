@@ -1,11 +1,12 @@
 package meridian.backup.etcd.source;
 
+import dev.meridian.etcd.Event;
+import dev.meridian.etcd.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.backup.BackupException;
-import meridian.backup.etcd.source.EtcdWire.WatchResponse;
 import meridian.exit.ExitCode;
 
 /// Turns etcd's watch responses into changes and the ends of revisions. A response may hold many
@@ -64,8 +65,8 @@ public final class EtcdWatch implements AutoCloseable {
                   : "compacted at revision " + response.getCompactRevision()));
     }
     List<Step> steps = new ArrayList<>();
-    for (WatchResponse.Event event : response.getEventsList()) {
-      var entry = EtcdEntry.of(event.getKv(), event.getType() == WatchResponse.Event.Type.DELETE);
+    for (Event event : response.getEventsList()) {
+      var entry = EtcdEntry.of(event.getKv(), event.getType() == Event.EventType.DELETE);
       if (entry.revision() > latest) {
         complete(latest, steps);
         latest = entry.revision();

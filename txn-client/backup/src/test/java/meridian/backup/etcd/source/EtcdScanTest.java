@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.meridian.etcd.KeyValue;
+import dev.meridian.etcd.RangeRequest;
+import dev.meridian.etcd.RangeResponse;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
-import meridian.backup.etcd.source.EtcdWire.KeyValue;
-import meridian.backup.etcd.source.EtcdWire.RangeRequest;
-import meridian.backup.etcd.source.EtcdWire.RangeResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
