@@ -85,7 +85,7 @@ type failure struct{ Reason, Message, Retry, Outcome, Epoch string }
 
 type wireRow struct {
 	BinaryKey, BinaryValue, BinaryOldValue []byte
-	Version                                int64 `json:",string"`
+	Version, OldVersion                    int64 `json:",string"`
 	Deleted                                bool
 	TupleKey                               []wirePart
 }

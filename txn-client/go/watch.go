@@ -15,8 +15,9 @@ const (
 // Change is a write of one key.
 type Change struct {
 	Row
-	Deleted  bool
-	OldValue []byte // nil if the key was absent, or without WatchOptions.OldValues
+	Deleted    bool
+	OldValue   []byte // nil if the key was absent, or without WatchOptions.OldValues
+	OldVersion int64  // the version of OldValue, or 0
 }
 
 // Revision has the changes of one version. One without changes reports progress.
@@ -67,7 +68,7 @@ func (w *Watch) NextContext(ctx context.Context) (Revision, error) {
 		if m.Version != 0 && !m.Heartbeat {
 			changes := make([]Change, len(m.Changes))
 			for i, change := range m.Changes {
-				changes[i] = Change{change.row(), change.Deleted, change.BinaryOldValue}
+				changes[i] = Change{change.row(), change.Deleted, change.BinaryOldValue, change.OldVersion}
 			}
 			return Revision{changes, m.Version, m.Token, m.Snapshot, m.Partial}, nil
 		}

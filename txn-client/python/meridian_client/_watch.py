@@ -24,6 +24,7 @@ class Change:
     parts: tuple[Part, ...] | None
     value: bytes | None
     old_value: bytes | None
+    old_version: int | None = None
 
 
 @dataclass(frozen=True)
@@ -168,4 +169,6 @@ def decode_leader(message: Json) -> Leader | None:
 def _decode_change(change: Json) -> Change:
     row = decode_row(change)
     old_value = b64decode(change["binaryOldValue"]) if "binaryOldValue" in change else None
-    return Change(row.key, row.parts, None if change["deleted"] else row.value, old_value)
+    old_version = int(change["oldVersion"]) if "oldVersion" in change else None
+    value = None if change["deleted"] else row.value
+    return Change(row.key, row.parts, value, old_value, old_version)

@@ -14,6 +14,7 @@ export interface WireRow {
   tupleKey?: WirePart[];
   binaryValue?: string;
   binaryOldValue?: string;
+  oldVersion?: string;
   deleted?: boolean;
   version: string;
 }

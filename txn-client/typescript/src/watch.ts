@@ -16,6 +16,8 @@ export interface Change extends Omit<Row, "value"> {
   /** Undefined for a deletion. */
   value: Buffer | undefined;
   oldValue: Buffer | undefined;
+  /** The version of the old value. */
+  oldVersion: bigint | undefined;
 }
 
 /** The changes of one version. One without changes reports progress. */
@@ -171,5 +173,6 @@ function decodeChange(change: WireRow): Change {
     ...row,
     value: change.deleted ? undefined : row.value,
     oldValue: change.binaryOldValue === undefined ? undefined : decodeBytes(change.binaryOldValue),
+    oldVersion: change.oldVersion === undefined ? undefined : BigInt(change.oldVersion),
   };
 }

@@ -93,7 +93,7 @@ class RangeDeletionTest {
   @Test
   void readersAndWatchersSeePlainDeletions() {
     List<Key> keys = List.of(Key.utf8("a"), Key.utf8("z"));
-    db.put(keys.getFirst(), ONE, Duration.ofHours(1));
+    Timestamp first = db.put(keys.getFirst(), ONE, Duration.ofHours(1));
     Timestamp before = db.put(keys.getLast(), ONE);
     try (Watch live = db.watch(KeyRange.ALL, From.after(before).withOldValues())) {
       Timestamp deleted = db.deleteRange(KeyRange.ALL);
@@ -107,7 +107,13 @@ class RangeDeletionTest {
           keys.stream()
               .map(
                   key ->
-                      new Change(key, deleted, Optional.empty(), Optional.of(ONE), Lifetime.none()))
+                      new Change(
+                          key,
+                          deleted,
+                          Optional.empty(),
+                          Optional.of(ONE),
+                          Lifetime.none(),
+                          Optional.of(key.equals(keys.getFirst()) ? first : before)))
               .toList();
       assertEquals(expected, nextChanges(live));
       try (Watch late =

@@ -77,7 +77,7 @@ class WatchesTest {
 
   @Test
   void aTransactionOfSeveralShardsIsOneRevision() {
-    db.put(key("a"), ONE);
+    Optional<Timestamp> put = Optional.of(db.put(key("a"), ONE));
     try (Watch watch = db.watch(KeyRange.ALL, From.now().withOldValues())) {
       Timestamp ts =
           db.execute(new Batch().delete(key("a")).put(key("z"), TWO, Duration.ofHours(1)))
@@ -85,7 +85,7 @@ class WatchesTest {
               .orElseThrow();
       assertEquals(
           List.of(
-              new Change(key("a"), ts, Optional.empty(), Optional.of(ONE), Lifetime.none()),
+              new Change(key("a"), ts, Optional.empty(), Optional.of(ONE), Lifetime.none(), put),
               new Change(
                   key("z"),
                   ts,
@@ -93,6 +93,30 @@ class WatchesTest {
                   Optional.empty(),
                   new Lifetime.Deadline(ts.plusMillis(3_600_000)))),
           nextChanges(watch).changes());
+    }
+  }
+
+  @Test
+  void requestedProgressFollowsTheChangesWithoutTheIdleWait() {
+    try (Watch watch = db.watch(prefix("progress/"), From.now())) {
+      long startNanos = System.nanoTime();
+      for (int round = 0; round < 20; round++) {
+        Timestamp changed = db.put(key("progress/a"), ONE);
+        assertEquals(changed, nextChanges(watch).timestamp());
+        while (watch.poll().isPresent()) {
+          // The last call leaves an idle poll at the coordinator.
+        }
+        Timestamp elsewhere = db.put(key("unwatched"), ONE);
+        watch.requestProgress(elsewhere);
+        Revision progress;
+        do {
+          progress = watch.next();
+          assertEquals(List.of(), progress.changes());
+        } while (progress.timestamp().isBefore(elsewhere));
+      }
+      // Unrequested progress takes at least a second in each round.
+      assertTrue(System.nanoTime() - startNanos < Duration.ofSeconds(15).toNanos());
+      assertThrows(PermanentException.class, () -> watch.requestProgress(Timestamp.MAX));
     }
   }
 

@@ -17,7 +17,7 @@ import meridian.storage.Version;
 final class PageReader {
   private static final int CHANGES_WITHOUT_CURSORS = 256;
 
-  private record Last(Optional<Value> value, VersionCursor newer) {}
+  private record Last(Version version, VersionCursor newer) {}
 
   private final ShardState state;
   private final boolean hasOldValues;
@@ -37,9 +37,8 @@ final class PageReader {
     if (last != null) {
       Optional<Version> next = last.newer.next().filter(version -> version.ts().equals(ts));
       if (next.isPresent()) {
-        lastByKey.put(key, new Last(next.get().value(), last.newer));
-        Optional<Value> old = hasOldValues ? last.value : Optional.empty();
-        return new Change(key, ts, next.get().value(), old, next.get().lifetime());
+        lastByKey.put(key, new Last(next.get(), last.newer));
+        return change(key, next.get(), hasOldValues ? Optional.of(last.version) : Optional.empty());
       }
     }
     return search(key, ts);
@@ -53,14 +52,17 @@ final class PageReader {
             state.shard(),
             ts,
             key);
-    Optional<Value> old =
-        hasOldValues
-            ? state.versions().asOf(key, Subscription.before(ts)).flatMap(Version::value)
-            : Optional.empty();
+    Optional<Version> previous =
+        hasOldValues ? state.versions().asOf(key, Subscription.before(ts)) : Optional.empty();
     if (++changes > CHANGES_WITHOUT_CURSORS) {
-      lastByKey.put(
-          key, new Last(version.value(), new VersionCursor(state.versions(), key, ts.next())));
+      lastByKey.put(key, new Last(version, new VersionCursor(state.versions(), key, ts.next())));
     }
-    return new Change(key, ts, version.value(), old, version.lifetime());
+    return change(key, version, previous);
+  }
+
+  private static Change change(Key key, Version version, Optional<Version> previous) {
+    Optional<Value> old = previous.flatMap(Version::value);
+    Optional<Timestamp> oldTs = previous.filter(_ -> old.isPresent()).map(Version::ts);
+    return new Change(key, version.ts(), version.value(), old, version.lifetime(), oldTs);
   }
 }

@@ -55,6 +55,7 @@ class LongHistoryTest {
   @BeforeEach
   void writeValuesDeletionsAndRangeDeletions() {
     Optional<Value> old = Optional.empty();
+    Optional<Timestamp> oldTs = Optional.empty();
     for (long i = 1; i <= 4_020; i++) {
       var ts = new Timestamp(10 * i);
       boolean isRange = i % 999 == 0;
@@ -67,8 +68,9 @@ class LongHistoryTest {
             new Command.Import(List.of(new Command.Import.Row(KEY, ts, value)), Timestamp.ZERO);
         state.apply(new LogEntry(state.slot() + 1, Ballot.ZERO, write));
       }
-      changes.add(new Change(KEY, ts, value, old, Lifetime.none()));
+      changes.add(new Change(KEY, ts, value, old, Lifetime.none(), oldTs));
       old = value;
+      oldTs = value.map(_ -> ts);
       if (i % 500 == 0) {
         store.flush(versions.flush(state.tables()));
         versions.flushed();

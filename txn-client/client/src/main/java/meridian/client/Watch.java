@@ -114,6 +114,24 @@ public final class Watch implements Iterable<Revision>, AutoCloseable {
     return ready;
   }
 
+  /// Asks for a revision at or after a timestamp, which shows that all changes up to it have been
+  /// delivered. If nothing changes, an empty revision follows as soon as the shards have confirmed
+  /// that, instead of after seconds. Any thread may call this method, which does not wait.
+  ///
+  /// @param until a commit timestamp of this cluster, or the timestamp of a snapshot
+  /// @throws PermanentException if the timestamp is in the future, or the connection is closed
+  public void requestProgress(Timestamp until) {
+    driver.runInSession(
+        session -> {
+          if (!session.isPlausible(until)) {
+            throw new PermanentException(
+                "the timestamp %s is in the future: ask for progress up to that of a commit or snapshot"
+                    .formatted(until));
+          }
+          watcher.requestProgress(until);
+        });
+  }
+
   /// Passes each revision to a listener, one at a time, on virtual threads. An idle watch holds no
   /// thread, and a listener that blocks delays only its own watch.
   ///

@@ -8,13 +8,25 @@ import java.util.Optional;
 /// @param value the new value, or empty for a deletion
 /// @param oldValue the previous value; empty if the key was absent or old values were not requested
 /// @param lifetime the lifetime of the new value
+/// @param oldTimestamp the commit timestamp of `oldValue`. Servers of release 0.5.0 omit it
 public record Change(
     Key key,
     Timestamp timestamp,
     Optional<Value> value,
     Optional<Value> oldValue,
-    Lifetime lifetime) {
+    Lifetime lifetime,
+    Optional<Timestamp> oldTimestamp) {
   private static final int OVERHEAD_BYTES = 128;
+
+  /// Creates a change without the timestamp of an old value.
+  public Change(
+      Key key,
+      Timestamp timestamp,
+      Optional<Value> value,
+      Optional<Value> oldValue,
+      Lifetime lifetime) {
+    this(key, timestamp, value, oldValue, lifetime, Optional.empty());
+  }
 
   /// Returns whether the key was deleted.
   public boolean isDeletion() {

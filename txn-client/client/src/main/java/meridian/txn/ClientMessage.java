@@ -271,9 +271,28 @@ public sealed interface ClientMessage extends Message {
   ///
   /// @param cluster the identity of the cluster that the cursor is from; 0 for any
   /// @param waitMicros how long the coordinator may wait for changes
+  /// @param until if present, progress up to this timestamp completes the poll too (rule W21). A
+  ///   coordinator of release 0.5.0 ignores it, and reports progress after `waitMicros`
   record Poll(
-      long id, WatchSpec spec, Stage stage, ChangeCursor after, long cluster, long waitMicros)
+      long id,
+      WatchSpec spec,
+      Stage stage,
+      ChangeCursor after,
+      long cluster,
+      long waitMicros,
+      Optional<Timestamp> until)
       implements Request {
+    /// Creates a poll that asks for no particular progress.
+    public Poll(
+        long id, WatchSpec spec, Stage stage, ChangeCursor after, long cluster, long waitMicros) {
+      this(id, spec, stage, after, cluster, waitMicros, Optional.empty());
+    }
+
+    /// Returns this poll as it was before its client asked for progress.
+    public Poll withoutUntil() {
+      return new Poll(id, spec, stage, after, cluster, waitMicros);
+    }
+
     /// The event that completes a poll before its timeout.
     public enum Stage {
       /// The poll completes once the range's changes are known up to a point beyond both the cursor

@@ -23,9 +23,13 @@ final class WatchEventAssembler {
   /// The timestamp of the revision being assembled, until its last part has been delivered.
   private Optional<Timestamp> open;
 
+  /// The position after the last event.
+  private ChangeCursor delivered;
+
   WatchEventAssembler(WatchToken start, Consumer<WatchEvent> events) {
     this.start = start;
     this.events = events;
+    this.delivered = start.cursor();
     this.open =
         start
             .cursor()
@@ -54,13 +58,19 @@ final class WatchEventAssembler {
 
   /// Adds a page. If it advances the cursor without changes, delivers a progress event.
   void addWithProgress(ChangePage page) {
-    if (open.isEmpty()
-        && page.changes().isEmpty()
-        && page.advances()
-        && page.through().key().isEmpty()) {
-      deliver(page.through(), false);
+    if (open.isEmpty() && page.changes().isEmpty() && page.advances()) {
+      reportProgress(page.through());
     } else {
       add(page);
+    }
+  }
+
+  /// Delivers a progress event, unless the last event tells as much or a revision is incomplete.
+  ///
+  /// @param through the position up to which all changes have been added
+  void reportProgress(ChangeCursor through) {
+    if (open.isEmpty() && through.key().isEmpty() && delivered.isBefore(through)) {
+      deliver(through, false);
     }
   }
 
@@ -98,6 +108,7 @@ final class WatchEventAssembler {
     var token =
         new WatchToken(
             start.cluster(), start.range(), cursor, isSnapshot && cursor.key().isPresent());
+    delivered = cursor;
     events.accept(new WatchEvent(held, token, isSnapshot));
     held.clear();
     heldBytes = 0;

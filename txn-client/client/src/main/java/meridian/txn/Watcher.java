@@ -56,6 +56,9 @@ public final class Watcher implements OperationHandle {
   private List<WatchEvent> ready = new ArrayList<>();
   private Optional<RuntimeException> failure = Optional.empty();
 
+  /// The timestamp up to which the reader has asked for progress, until an event has reached it.
+  private Optional<Timestamp> wanted = Optional.empty();
+
   private boolean isFetching;
   private Optional<RetryingRequest> exchange = Optional.empty();
   private Runnable reader = () -> {};
@@ -125,6 +128,33 @@ public final class Watcher implements OperationHandle {
     fetchIfIdle();
   }
 
+  /// Asks for an event at or after a timestamp, as soon as all changes up to it are known (rule
+  /// W21). It does nothing if such an event has been delivered.
+  public void requestProgress(Timestamp until) {
+    if (failure.isPresent()) {
+      return;
+    }
+    boolean isPollIdle = wanted.isEmpty();
+    wanted = Optional.of(Timestamp.max(until, wanted.orElse(until)));
+    if (unread.isPresent()) {
+      return; // The poll that completes the snapshot asks for it.
+    }
+    reportWantedProgress();
+    if (!ready.isEmpty()) {
+      wakeReader();
+    }
+    if (wanted.isPresent() && isPollIdle && isFetching) {
+      exchange.ifPresent(RetryingRequest::send);
+    }
+  }
+
+  private void reportWantedProgress() {
+    if (wanted.isPresent()) {
+      events.orElseThrow().reportProgress(cursor);
+      wanted = wanted.filter(until -> cursor.key().isPresent() || !cursor.covers(until));
+    }
+  }
+
   @Override
   public void abandon() {
     ready.clear();
@@ -183,6 +213,7 @@ public final class Watcher implements OperationHandle {
       events.orElseThrow().addWithProgress(page);
     }
     advanceTo(page.through());
+    reportWantedProgress();
     proceed();
   }
 
@@ -314,15 +345,21 @@ public final class Watcher implements OperationHandle {
   }
 
   private final class Polling extends Call {
+    /// The same in every copy, so that the coordinator recognizes the poll that one replaces.
+    private final long waitMicros =
+        Math.clamp(
+            WAIT_MICROS_PER_WATCH * session.watchers().size(), WAIT_MICROS_MIN, WAIT_MICROS_MAX);
+
     @Override
     public ClientMessage.Request request(long number, long timeoutMicros) {
-      return new Poll(number, spec, stage, cursor, cluster, waitMicros());
+      // Within a revision, the next event is at the cursor's timestamp.
+      Optional<Timestamp> until = wanted.map(ts -> Timestamp.max(ts, cursor.timestamp()));
+      return new Poll(number, spec, stage, cursor, cluster, waitMicros, until);
     }
 
     @Override
     public long waitMicros() {
-      return Math.clamp(
-          WAIT_MICROS_PER_WATCH * session.watchers().size(), WAIT_MICROS_MIN, WAIT_MICROS_MAX);
+      return waitMicros;
     }
   }
 

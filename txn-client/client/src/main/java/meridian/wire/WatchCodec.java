@@ -4,6 +4,7 @@ import java.util.Optional;
 import meridian.model.Change;
 import meridian.model.ChangeCursor;
 import meridian.model.ChangePage;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.WatchSpec;
 import meridian.txn.ClientMessage.Changes;
@@ -22,6 +23,7 @@ public final class WatchCodec {
     out.message(4, poll.after(), WatchCodec::cursor);
     out.fixed(5, poll.cluster());
     out.number(6, poll.waitMicros());
+    poll.until().ifPresent(until -> ModelCodec.ts(out, 7, until));
   }
 
   static Poll poll(WireReader in) throws BadMessage {
@@ -31,7 +33,8 @@ public final class WatchCodec {
         in.choice(3, STAGES),
         in.message(4, WatchCodec::cursor),
         in.fixed(5),
-        in.natural(6));
+        in.natural(6),
+        timestamp(in, 7));
   }
 
   static void changes(WireWriter out, Changes changes) {
@@ -85,6 +88,7 @@ public final class WatchCodec {
     change.value().ifPresent(value -> out.bytesAlways(3, value.unsafeBytes()));
     change.oldValue().ifPresent(value -> out.bytesAlways(4, value.unsafeBytes()));
     LifetimeCodec.lifetime(out, 5, change.lifetime());
+    change.oldTimestamp().ifPresent(old -> ModelCodec.ts(out, 6, old));
   }
 
   private static Change change(WireReader in) throws BadMessage {
@@ -93,7 +97,12 @@ public final class WatchCodec {
         ModelCodec.ts(in, 2),
         value(in, 3),
         value(in, 4),
-        LifetimeCodec.lifetime(in, 5));
+        LifetimeCodec.lifetime(in, 5),
+        timestamp(in, 6));
+  }
+
+  private static Optional<Timestamp> timestamp(WireReader in, int field) throws BadMessage {
+    return Optional.of(ModelCodec.ts(in, field)).filter(Timestamp.ZERO::isBefore);
   }
 
   private static Optional<Value> value(WireReader in, int field) throws BadMessage {

@@ -31,8 +31,9 @@ final class ChangeStream {
 
   private long unmergedBytes;
 
-  /// The start timestamps of new watches whose first polls are waiting for the stream.
-  private final NavigableSet<Timestamp> starts = new TreeSet<>();
+  /// The timestamps that waiting polls need the stream to reach: the starts of new watches, and
+  /// requested progress.
+  private final NavigableSet<Timestamp> wanted = new TreeSet<>();
 
   ChangeStream(WatchSpec spec, ChangeCursor start) {
     this.spec = spec;
@@ -49,6 +50,9 @@ final class ChangeStream {
   }
 
   boolean canAnswer(WaitingPoll poll) {
+    if (poll.request().until().filter(buffer.end()::covers).isPresent()) {
+      return true;
+    }
     return poll.isOpening()
         ? poll.after().isBefore(buffer.end())
         : buffer.hasChangesAfter(poll.after());
@@ -56,18 +60,26 @@ final class ChangeStream {
 
   void add(WaitingPoll poll) {
     polls.add(poll);
-    if (poll.isOpening() && !canAnswer(poll)) {
-      starts.add(poll.after().timestamp().next());
+    if (canAnswer(poll)) {
+      return;
     }
+    if (poll.isOpening()) {
+      wanted.add(poll.after().timestamp().next());
+    }
+    poll.request().until().ifPresent(wanted::add);
   }
 
   /// Returns the timestamp that `span` must reach before the stream can deliver more, or
   /// `Timestamp.MAX` if nothing waits for it.
   Timestamp awaited(ShardSpan span) {
     ChangeCursor change = unmerged.higherKey(span.cursor);
-    Timestamp start = starts.higher(span.cursor.timestamp());
+    Timestamp next = wanted.ceiling(firstUncovered(span.cursor));
     return Timestamp.min(
-        change == null ? Timestamp.MAX : change.timestamp(), start == null ? Timestamp.MAX : start);
+        change == null ? Timestamp.MAX : change.timestamp(), next == null ? Timestamp.MAX : next);
+  }
+
+  private static Timestamp firstUncovered(ChangeCursor cursor) {
+    return cursor.key().isPresent() ? cursor.timestamp() : cursor.timestamp().next();
   }
 
   /// Adds a span's next page. Releases only the changes that every span has passed, so that no
@@ -87,6 +99,6 @@ final class ChangeStream {
     complete.values().forEach(change -> unmergedBytes -= change.sizeBytes());
     buffer.append(List.copyOf(complete.values()), through);
     complete.clear();
-    starts.headSet(through.timestamp(), true).clear();
+    wanted.headSet(firstUncovered(through)).clear();
   }
 }

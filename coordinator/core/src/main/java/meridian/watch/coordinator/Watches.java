@@ -59,6 +59,11 @@ public final class Watches {
     if (waiting.containsKey(poll)) {
       return;
     }
+    // Otherwise each request for progress would leave a poll behind (rule W21).
+    var idle = new WaitingPoll(client, request.withoutUntil(), after);
+    if (waiting.containsKey(idle)) {
+      remove(idle, now);
+    }
     Optional<Complaint> complaint = obstacle(poll, now).or(() -> complaintAboutRequest(poll));
     if (complaint.isPresent()) {
       refuse(poll, complaint.get(), now, out);
@@ -164,12 +169,18 @@ public final class Watches {
   /// here or at another coordinator.
   private Optional<Complaint> obstacle(WaitingPoll poll, Now now) {
     Timestamp start = poll.after().timestamp();
+    Timestamp latest = host.clock(now).plusMillis(Limits.AHEAD_MILLIS_MAX);
     Complaint why;
-    if (start.isAfter(host.clock(now).plusMillis(Limits.AHEAD_MILLIS_MAX))) {
+    if (start.isAfter(latest)) {
       why =
           Complaint.futureTimestamp(
               "the watch starts at %s, more than %d ms after the clock (%s): start at a time in the past"
                   .formatted(start, Limits.AHEAD_MILLIS_MAX, host.clock(now)));
+    } else if (poll.request().until().filter(latest::isBefore).isPresent()) {
+      why =
+          Complaint.futureTimestamp(
+              "the requested progress is more than %d ms after the clock (%s): ask for a time in the past"
+                  .formatted(Limits.AHEAD_MILLIS_MAX, host.clock(now)));
     } else if (waiting.size() >= WAITING_MAX) {
       why =
           Complaint.overLimit(

@@ -67,6 +67,39 @@ class PollsTest implements WatchHost {
   }
 
   @Test
+  void aRequestForProgressIsAnsweredOnceEveryShardHasReachedIt() {
+    watches.on(pollOfAll(Optional.of(ts(8))), CLIENT, NOW, out);
+    List<ChangesRequest> requests = take(ChangesRequest.class);
+    assertEquals(List.of(ts(8), ts(8)), requests.stream().map(ChangesRequest::until).toList());
+    reply(requests.getFirst(), 9);
+    reply(requests.getLast(), 7);
+    assertEquals(List.of(), take(Changes.class));
+    reply(take(ChangesRequest.class).getLast(), 8);
+    assertEquals(new ChangePage(at(1), List.of(), at(8)), take(Changes.class).getFirst().page());
+  }
+
+  @Test
+  void aRequestForProgressReplacesTheIdlePoll() {
+    watches.on(pollOfAll(Optional.empty()), CLIENT, NOW, out);
+    assertEquals(Timestamp.MAX, take(ChangesRequest.class).getFirst().until());
+    watches.on(pollOfAll(Optional.of(ts(8))), CLIENT, NOW, out);
+    assertEquals(ts(8), take(ChangesRequest.class).getFirst().until());
+    assertEquals(1, watches.waitingCount());
+  }
+
+  @Test
+  void aRequestForProgressInTheFarFutureIsRefused() {
+    watches.on(pollOfAll(Optional.of(Timestamp.MAX)), CLIENT, NOW, out);
+    assertEquals(List.of(ErrorReason.UNAVAILABLE), refusals());
+    assertEquals(0, watches.waitingCount());
+  }
+
+  private static Poll pollOfAll(Optional<Timestamp> until) {
+    var spec = new WatchSpec(KeyRange.ALL, false, true);
+    return new Poll(1, spec, Poll.Stage.CONTINUE, at(1), 7, 1_000_000, until);
+  }
+
+  @Test
   void aLongScanRetainsTheHistoryForALimitedTime() {
     poll(LOW, Poll.Stage.CONTINUE, 50);
     for (long millis : List.of(1_000L, 1_000_000L, 80_000L)) {

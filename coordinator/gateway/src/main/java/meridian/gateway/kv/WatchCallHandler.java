@@ -83,6 +83,7 @@ final class WatchCallHandler {
           .oldValue()
           .ifPresent(
               value -> MessageFields.setBytes(row, "old_value", value.unsafeBytes(), isBinary));
+      change.oldTimestamp().ifPresent(old -> row.setOldVersion(old.packed()));
     }
     return response.build();
   }

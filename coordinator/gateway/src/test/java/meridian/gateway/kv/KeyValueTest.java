@@ -532,10 +532,11 @@ class KeyValueTest {
   @Test
   void aWatchResumesAtAnotherGateway() throws Exception {
     String token;
+    String oldVersion;
     try (var other = new TestPort(server.callers());
         var stream = other.client.watch("{'prefix': 'w/', 'oldValues': true}")) {
       Iterator<JsonObject> lines = stream.filter(KeyValueTest::isNews).iterator();
-      api.ok("put", "{'key': 'w/1', 'value': 'one'}");
+      oldVersion = api.ok("put", "{'key': 'w/1', 'value': 'one'}").getString("version");
       token = lines.next().getString("token");
       other.server.drain(Duration.ofSeconds(30));
       assertEquals("UNAVAILABLE", lines.next().getJsonObject("error").getString("reason"));
@@ -544,7 +545,8 @@ class KeyValueTest {
     try (var stream = api.watch("{'prefix': 'w/', 'oldValues': true, 'after': '" + token + "'}")) {
       assertEquals(
           JsonArray.of(
-              JsonObject.of("key", "w/1", "version", version, "deleted", true, "oldValue", "one")),
+              JsonObject.of("key", "w/1", "version", version, "deleted", true, "oldValue", "one")
+                  .put("oldVersion", oldVersion)),
           stream.filter(KeyValueTest::isNews).findFirst().orElseThrow().getJsonArray("changes"));
     }
   }

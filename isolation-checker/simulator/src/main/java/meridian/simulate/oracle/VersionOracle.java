@@ -160,17 +160,16 @@ public final class VersionOracle {
     List<Change> changes = new ArrayList<>();
     for (var key : within(spec.range()).entrySet()) {
       for (Timestamp ts : key.getValue().subMap(after, false, through, true).keySet()) {
-        Optional<Value> old =
-            asOf(key.getKey(), new Timestamp(ts.packed() - 1))
-                .filter(any -> spec.hasOldValues())
-                .map(Row::value);
+        Optional<Row> old =
+            asOf(key.getKey(), new Timestamp(ts.packed() - 1)).filter(any -> spec.hasOldValues());
         changes.add(
             new Change(
                 key.getKey(),
                 ts,
                 asOf(key.getKey(), ts).map(Row::value),
-                old,
-                lifetimes.asOf(key.getKey(), ts)));
+                old.map(Row::value),
+                lifetimes.asOf(key.getKey(), ts),
+                old.map(Row::version)));
       }
     }
     return changes;

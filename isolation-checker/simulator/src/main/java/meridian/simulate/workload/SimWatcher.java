@@ -24,8 +24,9 @@ import meridian.txn.WatchStart;
 import meridian.txn.WatchToken;
 import meridian.txn.Watcher;
 
-/// Watches random ranges beside a client's transactions. It stalls, closes its watch, and resumes
-/// from the tokens of any client. When the work ends, it must catch up with the last commit.
+/// Watches random ranges beside a client's transactions. It stalls, asks for progress, closes its
+/// watch, and resumes from the tokens of any client. When the work ends, it must catch up with the
+/// last commit.
 public final class SimWatcher implements ClientTask {
   /// The `--workload` name of runs with watchers.
   public static final String WORKLOAD = "watch";
@@ -87,6 +88,9 @@ public final class SimWatcher implements ClientTask {
       watcher.get().abandon();
       watcher = Optional.empty();
     } else {
+      if (chance.percent(10)) {
+        watcher.get().requestProgress(chance.flip() ? history.newestCommit() : session.now());
+      }
       switch (watcher.get().take()) {
         case CallbackResult.Ok<List<WatchEvent>>(List<WatchEvent> events) ->
             events.forEach(event -> received(event, nowMicros));
