@@ -14,7 +14,8 @@ public final class VoteTimestamps {
   private VoteTimestamps() {}
 
   /// Returns the smallest timestamp, no less than the proposed one, that exceeds `above`, the
-  /// closed timestamp, and every committed read and write of the keys that the part writes.
+  /// closed timestamp, and every committed read and write of the keys that the part writes. If the
+  /// part has a lane, the result is in step with it, but may lie beyond its end (rule K20).
   public static Timestamp of(
       TxnPart part, Timestamp above, ReadTimestampFloors floors, LogTail tail) {
     Timestamp floor = Timestamp.max(above, tail.closedTimestamp());
@@ -36,6 +37,9 @@ public final class VoteTimestamps {
               floor,
               tail.latestSince(write.key(), part.ts()).map(Version::ts).orElse(Timestamp.ZERO));
     }
-    return floor.isBefore(part.ts()) ? part.ts() : floor.next();
+    if (floor.isBefore(part.ts())) {
+      return part.ts();
+    }
+    return part.lane().isPresent() ? part.lane().get().roundUp(floor.next()) : floor.next();
   }
 }

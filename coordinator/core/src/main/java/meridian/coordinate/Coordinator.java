@@ -297,7 +297,7 @@ public final class Coordinator implements Node {
         return new Effects.Send(
             send.to(), ClientMessage.Refused.of(done.id(), lost.get(), 0, done.clock()));
       }
-      long epochId = done.at().equals(Timestamp.ZERO) ? 0 : gate.epochId(send.to());
+      long epochId = gate.epochId(send.to());
       if (epochId != 0) {
         return new Effects.Send(send.to(), done.inEpoch(epochId)); // Rule N38.
       }
@@ -443,6 +443,7 @@ public final class Coordinator implements Node {
             .or(() -> refusalOfStages(request, client))
             .or(() -> refusalInFederation(request))
             .or(() -> refusalOfLargeValue(request))
+            .or(() -> refusalOfLane(request))
             .or(() -> unreachable.refusal(request, client));
     if (refusal.isPresent()) {
       Timestamp clock = hlc.peek(now.wallMicros());
@@ -549,6 +550,19 @@ public final class Coordinator implements Node {
     return request instanceof ClientMessage.Commit commit
             && (isFederated || !isInUse.test(Feature.VERSION_6))
         ? Complaint.aboutUnportableValue(commit.writes(), isFederated)
+        : Optional.empty();
+  }
+
+  /// Refuses a lane that a voter might ignore (rule K20).
+  private Optional<Complaint> refusalOfLane(ClientMessage.Request request) {
+    return request instanceof ClientMessage.Commit commit
+            && commit.lane().isPresent()
+            && (isFederated || !isInUse.test(Feature.VERSION_6))
+        ? Optional.of(
+            Complaint.invalid(
+                isFederated
+                    ? "etcd's API is not supported in a federation: use an ordinary cluster"
+                    : "etcd's API needs the newest cluster version: run `meridian admin upgrade finish`"))
         : Optional.empty();
   }
 

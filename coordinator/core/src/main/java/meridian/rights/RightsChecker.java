@@ -192,7 +192,10 @@ public final class RightsChecker {
       User user, Right right, Collection<T> asked, Function<T, KeyRange> keysOf) {
     for (T each : asked) {
       KeyRange keys = keysOf.apply(each);
-      if (!KeyRange.NONE.equals(keys) && !user.may(right, keys) && !user.owns(keys)) {
+      if (!KeyRange.NONE.equals(keys)
+          && !user.may(right, keys)
+          && !user.owns(keys)
+          && !user.shares(right, keys)) {
         return Optional.of(denial(user, right, keys));
       }
     }

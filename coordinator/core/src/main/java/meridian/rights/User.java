@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.SqlSpace;
@@ -94,6 +95,26 @@ public record User(
   boolean owns(KeyRange keys) {
     return Stream.of(UserSpace.values()).anyMatch(space -> space.belongTo(name, keys))
         && allGrants().anyMatch(some -> some.cover(Right.WRITE, KeyRange.NONE));
+  }
+
+  /// Whether these keys are bookkeeping rows of etcd's API, which the users of its keys share (rule
+  /// K27). Those who only read may write the mark alone, and do not see the leases.
+  boolean shares(Right right, KeyRange keys) {
+    if (!keys.start().startsWith(EtcdSpace.ROOT)
+        || right == Right.ADMIN
+        || !KeyRange.prefix(EtcdSpace.ROOT).covers(keys)
+        || keys.overlaps(KeyRange.prefix(EtcdSpace.KEYS))
+        || (right == Right.WRITE && keys.contains(EtcdSpace.CLOSED))) {
+      return false;
+    }
+    boolean isForReaders =
+        right == Right.READ
+            ? !keys.overlaps(KeyRange.prefix(EtcdSpace.LEASES))
+            : keys.equals(KeyRange.point(EtcdSpace.MARK));
+    return allGrants()
+        .flatMap(some -> some.all().stream())
+        .filter(grant -> grant.prefix().startsWith(EtcdSpace.KEYS))
+        .anyMatch(grant -> isForReaders || isGranted(Right.WRITE, KeyRange.prefix(grant.prefix())));
   }
 
   public List<String> roleNames() {

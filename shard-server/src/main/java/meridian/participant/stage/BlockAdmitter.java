@@ -340,7 +340,8 @@ final class BlockAdmitter {
         writes,
         List.of(),
         0,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   private static Verdict refuse(AbortReason.Kind kind, String why) {

@@ -58,6 +58,9 @@ public final class Voter {
       AbortReason.of(
           AbortReason.Kind.TOO_OLD, "its keys are moving to another shard: run it again");
 
+  public static final AbortReason LANE_ENDED =
+      AbortReason.of(AbortReason.Kind.TOO_OLD, "its lane has no timestamp left: run it again");
+
   private final Settings settings;
   private final Group group;
   private final LogTail tail;
@@ -309,6 +312,9 @@ public final class Voter {
       return Answer.FULL;
     }
     Timestamp ts = timestampFor(part, reads.above());
+    if (part.lane().isPresent() && part.lane().get().endsBefore(ts)) {
+      return refuse(part, LANE_ENDED, out);
+    }
     // Cast no fast vote until the end of a leaderless period is applied. A new leader whose log
     // lacks that end would not recover the vote (rule O16).
     boolean isLeaderBased = !claims.areRequired() && shardState.leaderless().isEmpty();

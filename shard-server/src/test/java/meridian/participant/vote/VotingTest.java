@@ -138,7 +138,8 @@ class VotingTest {
             List.of(put("a", "2")),
             List.of(),
             good.hash(),
-            List.of());
+            List.of(),
+            Optional.empty());
     fixture.prepare(bad);
     fixture.takeOne(CoordinatorMessage.Busy.class);
     assertTrue(fixture.about(good.txn()).isEmpty());

@@ -7,12 +7,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.Timestamp;
+import meridian.revision.RevisionedSession;
 import meridian.txn.AttemptAbortedException;
 import meridian.txn.CallbackResult;
 import meridian.txn.InvalidRequest;
@@ -34,6 +36,9 @@ final class BlockingSession implements AutoCloseable {
   private final List<ClientListener> listeners;
   private final Optional<ClientTrace> trace;
 
+  /// Created on first use, and shared by all views of the connection.
+  private final AtomicReference<RevisionedSession> revisions;
+
   BlockingSession(SessionHost host) {
     this.host = host;
     this.services = new BackgroundServices();
@@ -41,6 +46,7 @@ final class BlockingSession implements AutoCloseable {
     this.handle = new Object();
     this.listeners = new CopyOnWriteArrayList<>();
     this.trace = Optional.empty();
+    this.revisions = new AtomicReference<>();
     // Only network connections are guarded against leaks. Any other host is closed by its creator.
     if (host instanceof StreamHost) {
       guard.watch(handle);
@@ -54,6 +60,15 @@ final class BlockingSession implements AutoCloseable {
     this.handle = handle;
     this.listeners = of.listeners;
     this.trace = trace;
+    this.revisions = of.revisions;
+  }
+
+  /// Runs an action with the connection's state for etcd's key space.
+  void runWithRevisions(Consumer<RevisionedSession> action) {
+    runInSession(
+        session ->
+            action.accept(
+                revisions.updateAndGet(own -> own != null ? own : new RevisionedSession(session))));
   }
 
   List<ClientListener> listeners() {
@@ -181,8 +196,7 @@ final class BlockingSession implements AutoCloseable {
     }
   }
 
-  private <T> T answer(
-      Mailbox<CallbackResult<T>> waiting, Supplier<MeridianException> whenInterrupted) {
+  <T> T answer(Mailbox<CallbackResult<T>> waiting, Supplier<MeridianException> whenInterrupted) {
     try {
       return value(take(waiting));
     } catch (InterruptedException interrupted) {

@@ -225,6 +225,11 @@ public final class Database implements AutoCloseable {
         : plain.reading(how.reads());
   }
 
+  /// Internal: returns this session's access to etcd's key space.
+  public Revisions revisions() {
+    return new Revisions(driver, memory, within(options.timeout()));
+  }
+
   /// Internal: returns this session's operations for a caller on an event loop. Empty if the
   /// connection has a recorder or listeners, which may block.
   public Optional<NonBlockingSession> nonBlocking() {

@@ -11,6 +11,9 @@ public enum ReservedKeys {
   /// indexes.
   SQL(SqlSpace.KEYS, "SQL tables: change them with SQL"),
 
+  /// A write that bypassed the gateway would have no revision of its own (rule K20).
+  ETCD(KeyRange.prefix(EtcdSpace.ROOT), "etcd's API: change them through that"),
+
   /// If a lease's rows were deleted, its keys would never expire.
   LEASES(KeyRange.prefix(LeaseSpace.ROOT), "leases: revoke a lease to end it"),
 

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /// @param authors the user who sent the transaction, or that of each program; none unless the
 ///   ledger records them. The hash excludes them, because a resend may pass a coordinator that
 ///   records none
+/// @param lane the timestamps that the vote may take, if they are restricted (rule K20)
 public record TxnPart(
     TxnId txn,
     ShardId shard,
@@ -44,7 +45,8 @@ public record TxnPart(
     List<Write> writes,
     List<BatchedProgram> programs,
     long hash,
-    List<String> authors) {
+    List<String> authors,
+    Optional<Lane> lane) {
 
   public TxnPart {
     participants = List.copyOf(participants);
@@ -103,7 +105,8 @@ public record TxnPart(
             writes,
             List.of(),
             0,
-            List.of());
+            List.of(),
+            Optional.empty());
     return part.with(reads, writes, List.of(), part.expectedHash());
   }
 
@@ -128,7 +131,27 @@ public record TxnPart(
         writes,
         programs,
         hash,
-        authors);
+        authors,
+        lane);
+  }
+
+  /// Returns a copy whose vote must be in a lane.
+  public TxnPart in(Lane own) {
+    return new TxnPart(
+        txn,
+        shard,
+        ts,
+        deadline,
+        coordinator,
+        participants,
+        isolation,
+        snapshot,
+        reads,
+        writes,
+        programs,
+        hash,
+        authors,
+        Optional.of(own));
   }
 
   /// Returns a copy with the given authors. An empty name stands for an unknown user.
@@ -146,7 +169,8 @@ public record TxnPart(
         writes,
         programs,
         hash,
-        users);
+        users,
+        lane);
   }
 
   /// Returns a copy without reads, writes and programs, for a receiver that already has them. The

@@ -8,12 +8,12 @@ import java.util.function.Consumer;
 
 /// Chains the asynchronous operations of a transaction attempt, each of which reports a
 /// [CallbackResult].
-final class AsyncSteps {
+public final class AsyncSteps {
   private AsyncSteps() {}
 
   /// Returns a callback that passes a successful result to `next`. A failure, or an
   /// [InvalidRequest] thrown by `next`, is passed to `done`.
-  static <A, B> Consumer<CallbackResult<A>> then(
+  public static <A, B> Consumer<CallbackResult<A>> then(
       Consumer<CallbackResult<B>> done, Consumer<A> next) {
     return answer -> {
       switch (answer) {

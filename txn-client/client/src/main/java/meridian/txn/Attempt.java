@@ -13,8 +13,10 @@ import java.util.function.Supplier;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.Invariant;
+import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lane;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Loops;
@@ -46,6 +48,9 @@ public final class Attempt {
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn;
   private Optional<Long> snapshotEpochId = Optional.empty();
+  private long lastEpochId;
+  private Optional<Long> requiredEpochId = Optional.empty();
+  private Optional<Lane> lane = Optional.empty();
 
   /// The reads in flight.
   private final List<Fetch> fetching = new ArrayList<>();
@@ -112,6 +117,31 @@ public final class Attempt {
   /// Returns the first epoch that a read of the snapshot has reported (rule N41).
   Optional<Long> snapshotEpochId() {
     return snapshotEpochId;
+  }
+
+  /// Returns the id of the epoch in which the latest read was answered.
+  public long lastEpochId() {
+    return lastEpochId;
+  }
+
+  /// Makes coordinators refuse the commit in any other epoch.
+  public void requireEpoch(long epochId) {
+    requiredEpochId = Optional.of(epochId);
+  }
+
+  /// Adds this attempt's epoch and lane to the conditions of its isolation level.
+  CommitTracker.CommitConditions conditions(
+      Isolation level,
+      Timestamp snapshot,
+      List<ClientMessage.ShardRead> read,
+      Optional<Long> epochId) {
+    return new CommitTracker.CommitConditions(
+        level, snapshot, read, requiredEpochId.or(() -> epochId), lane);
+  }
+
+  /// Whether the attempt can no longer commit.
+  public boolean isDoomed() {
+    return doom.isPresent() || overflow.failure().isPresent();
   }
 
   /// Returns the ID for the commit. A large or long transaction gets a fresh one when it commits,
@@ -557,6 +587,12 @@ public final class Attempt {
     veto.ifPresentOrElse(why -> run.onFail(this, why), () -> run.onCommit(this));
   }
 
+  /// Like [#commit], with a timestamp of a lane (rule K20).
+  public void commitIn(Lane own) {
+    lane = Optional.of(own);
+    commit();
+  }
+
   /// Ends the attempt with an error, and writes nothing. If its reads fail validation, the body
   /// runs again, so that no error from an inconsistent state is reported (rule S3).
   public void fail(Throwable error) {
@@ -968,6 +1004,7 @@ public final class Attempt {
       isStrong &= done.strong();
       hasReadFromLearner |= run.isLearner(endpoint);
       snapshotEpochId = snapshotEpochId.or(() -> run.epochIdOf(endpoint, done));
+      lastEpochId = done.epochId();
       run.onRead(endpoint, done);
       statement.ifPresent(running -> running.saw(done.revealed()));
       try {

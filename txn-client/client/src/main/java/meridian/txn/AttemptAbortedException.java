@@ -15,7 +15,7 @@ public final class AttemptAbortedException extends RuntimeException {
     this(reason, reason.kind().defaultReason());
   }
 
-  AttemptAbortedException(AbortReason reason, ErrorReason errorReason) {
+  public AttemptAbortedException(AbortReason reason, ErrorReason errorReason) {
     super(reason.toString());
     this.errorReason = errorReason;
     this.reason = reason;

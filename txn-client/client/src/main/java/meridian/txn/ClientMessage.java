@@ -15,6 +15,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lane;
 import meridian.model.Loops;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -135,7 +136,9 @@ public sealed interface ClientMessage extends Message {
   /// @param timeoutMicros how long the client waits before it accepts an unknown outcome
   /// @param isolation the isolation level, which determines whether `reads` are validated
   /// @param snapshot the read timestamp of a snapshot transaction; otherwise zero
-  /// @param snapshotEpochId the [ClusterEpoch#id] under which `snapshot` was read, if known
+  /// @param snapshotEpochId the [ClusterEpoch#id] under which `snapshot` was read, or `lane` was
+  ///   claimed, if known
+  /// @param lane the timestamps that the commit may take, if they are restricted (rule K20)
   record Commit(
       long id,
       TxnId txn,
@@ -145,7 +148,8 @@ public sealed interface ClientMessage extends Message {
       long timeoutMicros,
       Isolation isolation,
       Timestamp snapshot,
-      Optional<Long> snapshotEpochId)
+      Optional<Long> snapshotEpochId,
+      Optional<Lane> lane)
       implements Request {
     public Commit {
       reads = List.copyOf(reads);
@@ -155,6 +159,30 @@ public sealed interface ClientMessage extends Message {
     /// Whether its writes are the receipts of stages.
     public boolean isStaged() {
       return Loops.any(Write.unlessBlock(writes), Write.Staged.class::isInstance);
+    }
+
+    /// Creates a commit without a lane.
+    public Commit(
+        long id,
+        TxnId txn,
+        List<ShardRead> reads,
+        List<Write> writes,
+        Timestamp after,
+        long timeoutMicros,
+        Isolation isolation,
+        Timestamp snapshot,
+        Optional<Long> snapshotEpochId) {
+      this(
+          id,
+          txn,
+          reads,
+          writes,
+          after,
+          timeoutMicros,
+          isolation,
+          snapshot,
+          snapshotEpochId,
+          Optional.empty());
     }
 
     /// Creates a commit that names no epoch.
@@ -521,7 +549,7 @@ public sealed interface ClientMessage extends Message {
   ///   session orders its later reads after it, and so never sees a value again after seeing its
   ///   deletion
   /// @param isQuiet whether the server has recently served almost no commits or strict reads
-  /// @param epochId the [ClusterEpoch#id] of a read at a timestamp, or 0
+  /// @param epochId the [ClusterEpoch#id] in which it was read, or 0
   /// @param mapEpoch the epoch of the shard map that has routed all of a read at a timestamp
   record ReadDone(
       long id,

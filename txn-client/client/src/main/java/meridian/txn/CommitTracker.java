@@ -8,6 +8,7 @@ import meridian.model.AbortReason.Kind;
 import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
+import meridian.model.Lane;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -51,12 +52,13 @@ final class CommitTracker {
   ///
   /// @param snapshot the read timestamp of a snapshot transaction; otherwise zero
   /// @param reads the reads to validate
-  /// @param snapshotEpochId the epoch in which the snapshot was read, if known
+  /// @param snapshotEpochId the only epoch in which it may commit, if there is one
   record CommitConditions(
       Isolation isolation,
       Timestamp snapshot,
       List<ClientMessage.ShardRead> reads,
-      Optional<Long> snapshotEpochId) {}
+      Optional<Long> snapshotEpochId,
+      Optional<Lane> lane) {}
 
   /// Ignores events after the caller has abandoned the wait and received an unknown outcome.
   private static final Listener NO_LISTENER =
@@ -257,7 +259,8 @@ final class CommitTracker {
                 timeoutMicros,
                 terms.isolation(),
                 terms.snapshot(),
-                terms.snapshotEpochId());
+                terms.snapshotEpochId(),
+                terms.lane());
         case Content.Run(ProgramCall call) ->
             new ClientMessage.Execute(number, txn, call, after, timeoutMicros);
         case Content.AlreadySent old -> new ClientMessage.Resolve(number, token, timeoutMicros);

@@ -557,6 +557,16 @@ public final class Session {
     return requests.endpoints().isLoneLearner();
   }
 
+  /// Returns the time of the last [#tick].
+  public long nowMicros() {
+    return timers.nowMicros();
+  }
+
+  /// Runs an action after a delay.
+  public void after(long delayMicros, Runnable action) {
+    timers.after(delayMicros, action);
+  }
+
   /// Returns an estimate of the coordinators' current time.
   public Timestamp now() {
     return clock.at(timers.nowMicros());

@@ -55,7 +55,7 @@ final class StagedCommit implements OperationHandle, CommitTracker.Listener {
     attempt.remint(session.mint());
     Isolation level = run.isolation();
     Timestamp snapshot = level.isSnapshot() ? attempt.snapshot() : Timestamp.ZERO;
-    var terms = new CommitTracker.CommitConditions(level, snapshot, List.of(), stages.epochId());
+    var terms = attempt.conditions(level, snapshot, List.of(), stages.epochId());
     long dueMicros = run.dueMicros();
     tracker =
         Optional.of(

@@ -586,15 +586,13 @@ final class TxnRetryLoop implements OperationHandle {
   private CommitTracker.CommitConditions terms(
       Attempt attempt, List<ClientMessage.ShardRead> read) {
     if (options.isolation().validatesReads()) {
-      return new CommitTracker.CommitConditions(
-          options.isolation(), Timestamp.ZERO, read, Optional.empty());
+      return attempt.conditions(options.isolation(), Timestamp.ZERO, read, Optional.empty());
     }
     boolean isSnapshot = options.isolation().isSnapshot() && attempt.hasRead();
     return isSnapshot
-        ? new CommitTracker.CommitConditions(
+        ? attempt.conditions(
             options.isolation(), attempt.snapshot(), List.of(), attempt.snapshotEpochId())
-        : new CommitTracker.CommitConditions(
-            Isolation.READ_COMMITTED, Timestamp.ZERO, List.of(), Optional.empty());
+        : attempt.conditions(Isolation.READ_COMMITTED, Timestamp.ZERO, List.of(), Optional.empty());
   }
 
   /// Handles the outcome of one attempt's commit.

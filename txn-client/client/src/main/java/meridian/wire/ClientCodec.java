@@ -189,6 +189,7 @@ public final class ClientCodec {
     out.number(6, commit.timeoutMicros());
     ModelCodec.isolation(out, 7, commit.isolation());
     ModelCodec.ts(out, 8, commit.snapshot());
+    ModelCodec.lane(out, 9, commit.lane());
     commit.snapshotEpochId().ifPresent(id -> out.fixedAlways(15, id));
   }
 
@@ -202,7 +203,8 @@ public final class ClientCodec {
         in.number(6),
         ModelCodec.isolation(in, 7),
         ModelCodec.ts(in, 8),
-        in.has(15) ? Optional.of(in.fixed(15)) : Optional.empty());
+        in.has(15) ? Optional.of(in.fixed(15)) : Optional.empty(),
+        ModelCodec.lane(in, 9));
   }
 
   private static void shardRead(WireWriter out, ShardRead read) {

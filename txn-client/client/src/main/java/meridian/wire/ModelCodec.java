@@ -9,6 +9,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lane;
 import meridian.model.Limits;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
@@ -196,6 +197,17 @@ public final class ModelCodec {
     ts(out, 11, part.snapshot());
     out.list(12, part.programs(), ModelCodec::program);
     out.list(13, part.authors(), (author, user) -> author.text(1, user));
+    lane(out, 14, part.lane());
+  }
+
+  static void lane(WireWriter out, int field, Optional<Lane> lane) {
+    if (lane.isPresent()) {
+      out.fixedAlways(field, lane.get().last().packed());
+    }
+  }
+
+  static Optional<Lane> lane(WireReader in, int field) throws BadMessage {
+    return in.has(field) ? Optional.of(new Lane(ts(in, field))) : Optional.empty();
   }
 
   private static void program(WireWriter out, BatchedProgram program) {
@@ -234,7 +246,8 @@ public final class ModelCodec {
         writes,
         in.list(12, ModelCodec::program),
         hash,
-        in.list(13, author -> author.text(1)));
+        in.list(13, author -> author.text(1)),
+        lane(in, 14));
   }
 
   public static void isolation(WireWriter out, int field, Isolation isolation) {

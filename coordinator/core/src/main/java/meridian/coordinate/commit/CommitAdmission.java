@@ -23,6 +23,7 @@ import meridian.model.TxnId;
 import meridian.model.Write;
 import meridian.node.Now;
 import meridian.participant.vote.FullDiskPolicy;
+import meridian.participant.vote.Voter;
 import meridian.program.Program;
 import meridian.txn.ClientMessage;
 
@@ -123,6 +124,11 @@ public final class CommitAdmission {
         "too many large transactions are waiting at this coordinator: try again later, or use another",
         FULL_RETRY_MICROS,
         now);
+  }
+
+  /// Returns the refusal for a commit whose lane has no timestamp left.
+  ClientMessage.Refused laneEnded(long id, Now now) {
+    return refused(id, ClientMessage.Code.TOO_OLD, Voter.LANE_ENDED.detail(), 0, now);
   }
 
   /// Returns the refusal for a large commit whose deadline passed in the queue.

@@ -147,10 +147,17 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
       return;
     }
     List<ShardId> participants = division.participants();
-    Timestamp ts =
+    Timestamp least =
         Timestamp.max(
             canvass.proposeTimestamp(participants, now),
             Timestamp.max(m.after(), m.snapshot()).next());
+    Timestamp ts = m.lane().isPresent() ? m.lane().get().roundUp(least) : least;
+    // Electors and leaderless replicas vote at the proposed timestamp (rule K20).
+    if (m.lane().isPresent() && m.lane().get().endsBefore(ts)) {
+      large.release(m.txn());
+      out.send(client, admission.laneEnded(m.id(), now));
+      return;
+    }
     if (participants.isEmpty()) {
       large.release(m.txn());
       out.send(

@@ -117,6 +117,9 @@ record PartitionedTransaction(
                     commit.snapshot(),
                     reads.getOrDefault(shard, List.of()),
                     writes.getOrDefault(shard, List.of())));
+    if (commit.lane().isPresent()) {
+      parts = Loops.map(parts, part -> part.in(commit.lane().get()));
+    }
     return author.isEmpty() ? parts : Loops.map(parts, part -> part.withAuthors(List.of(author)));
   }
 }

@@ -89,6 +89,7 @@ final class StageExpander {
         writes,
         List.of(),
         part.hash(),
-        part.authors());
+        part.authors(),
+        part.lane());
   }
 }

@@ -1,0 +1,263 @@
+package meridian.revision;
+
+import static meridian.revision.Steps.ok;
+import static meridian.txn.AsyncSteps.then;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import meridian.model.AbortReason;
+import meridian.model.EtcdSpace;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Lane;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.txn.Attempt;
+import meridian.txn.AttemptAbortedException;
+import meridian.txn.CallbackResult;
+import meridian.txn.CausalContext;
+import meridian.txn.Entry;
+import meridian.txn.Session;
+import meridian.txn.TxnEnd;
+
+/// The lanes that a connection owns during one epoch of the cluster.
+///
+/// Each block of lanes has a row with a timestamp. Whoever raises that timestamp owns the block's
+/// timestamps between the old value and the new one (rule K22). Clocks only suggest which blocks
+/// are free, so a wrong one cannot give a timestamp to two owners.
+final class Lanes {
+  private static final int BLOCK_LANES = 16;
+  private static final int BLOCKS = Lane.COUNT / BLOCK_LANES;
+
+  /// Leaves lanes for other connections.
+  private static final int OWNED_BLOCKS_MAX = BLOCKS / 4;
+
+  /// How far a claim reaches. The lanes of a crashed gateway are unusable for so long.
+  private static final long CLAIM_MILLIS = 20_000;
+
+  private static final long RENEWAL_MILLIS = CLAIM_MILLIS / 2;
+
+  /// How much of a claim must be left for a commit to begin.
+  private static final long COMMIT_MILLIS = 3_000;
+
+  /// The pause after a claim that has found no free block, or has failed.
+  private static final long PAUSE_MILLIS = 500;
+
+  /// A lane that carries one commit, whose timestamp must be above `floor` (rule K21).
+  final class Ticket {
+    private final Block block;
+    private final int number;
+    private Timestamp floor;
+    private Lane lane;
+
+    private Ticket(Block block, int number, Timestamp floor) {
+      this.block = block;
+      this.number = number;
+      this.floor = floor;
+      this.lane = Lane.of(number, block.end);
+    }
+
+    Lane lane() {
+      return lane;
+    }
+
+    Timestamp floor() {
+      return floor;
+    }
+
+    /// Returns the lane once its commit has ended. One that may still commit keeps it forever.
+    void release(TxnEnd end) {
+      busy--;
+      if (end instanceof TxnEnd.Unknown) {
+        block.hasLostLane = true;
+      } else {
+        if (end instanceof TxnEnd.Committed(var ts)) {
+          floor = ts.orElse(floor);
+        }
+        block.free.add(this);
+      }
+      serve();
+    }
+  }
+
+  private static final class Block {
+    final ArrayDeque<Ticket> free = new ArrayDeque<>();
+    Timestamp end;
+
+    /// Whether a commit has used the block since it was last claimed. Otherwise it is not renewed.
+    boolean isUsed;
+
+    boolean hasLostLane;
+
+    Block(Timestamp end) {
+      this.end = end;
+    }
+  }
+
+  /// The timestamps of a block that a claim has obtained: those above `start`, up to `end`.
+  private record Claim(int block, Timestamp start, Timestamp end) {}
+
+  private final Session session;
+  private final long epochId;
+  private final NavigableMap<Integer, Block> owned = new TreeMap<>();
+  private final ArrayDeque<Consumer<CallbackResult<Ticket>>> waiting = new ArrayDeque<>();
+  private int busy;
+  private boolean isClaiming;
+
+  /// The highest timestamp that a commit had to exceed.
+  private Timestamp highest = Timestamp.ZERO;
+
+  Lanes(Session session, long epochId) {
+    this.session = session;
+    this.epochId = epochId;
+  }
+
+  /// Reports a free lane that has room above a timestamp.
+  void take(Timestamp after, Consumer<CallbackResult<Ticket>> done) {
+    highest = Timestamp.max(highest, after);
+    waiting.add(done);
+    serve();
+  }
+
+  private Timestamp present() {
+    return Timestamp.max(session.now(), highest);
+  }
+
+  private void serve() {
+    Timestamp present = present();
+    boolean isEnding = false;
+    while (!waiting.isEmpty()) {
+      Optional<Block> found = usableBlock(present);
+      if (found.isEmpty()) {
+        break;
+      }
+      Block block = found.get();
+      block.isUsed = true;
+      isEnding |= !block.hasLostLane && block.end.isBefore(present.plusMillis(RENEWAL_MILLIS));
+      Ticket ticket = block.free.remove();
+      ticket.lane = Lane.of(ticket.number, block.end);
+      busy++;
+      waiting.remove().accept(ok(ticket));
+    }
+    if (!isClaiming && (isEnding || !waiting.isEmpty())) {
+      claim();
+    }
+  }
+
+  private Optional<Block> usableBlock(Timestamp present) {
+    for (Block block : owned.values()) {
+      if (!block.free.isEmpty() && block.end.isAfter(present.plusMillis(COMMIT_MILLIS))) {
+        return Optional.of(block);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void claim() {
+    isClaiming = true;
+    Steps.<List<Claim>>transact(
+        session,
+        new CausalContext().withReservedKeys(),
+        Steps.OPTIONS,
+        (attempt, chosen) ->
+            attempt.rows(
+                attempt.scan(KeyRange.prefix(EtcdSpace.LANES), 0, false),
+                then(chosen, rows -> chosen.accept(ok(writeClaims(attempt, endsIn(rows)))))),
+        this::onClaimed);
+  }
+
+  /// Renews the blocks that are in use, and adds free ones for the waiting commits.
+  private List<Claim> writeClaims(Attempt attempt, Timestamp[] ends) {
+    Timestamp present = present();
+    Timestamp end = present.plusMillis(CLAIM_MILLIS);
+    owned.values().removeIf(block -> block.end.isBefore(present.plusMillis(COMMIT_MILLIS)));
+    int lacking = Math.ceilDiv(waiting.size(), BLOCK_LANES);
+    int wanted = Math.min(lacking, OWNED_BLOCKS_MAX - owned.size());
+    List<Claim> claims = new ArrayList<>();
+    for (int number = 0; number < BLOCKS; number++) {
+      Block own = owned.get(number);
+      boolean renews =
+          own != null && own.isUsed && !own.hasLostLane && own.end.equals(ends[number]);
+      boolean adds = own == null && wanted > 0 && ends[number].isBefore(present);
+      if ((renews || adds) && end.isAfter(ends[number])) {
+        wanted -= adds ? 1 : 0;
+        claims.add(new Claim(number, ends[number], end));
+        attempt.put(row(number), Value.number(end.packed()));
+      }
+    }
+    attempt.requireEpoch(epochId);
+    return claims;
+  }
+
+  private void onClaimed(CallbackResult<List<Claim>> result) {
+    boolean hasHelped = false;
+    if (result instanceof CallbackResult.Ok<List<Claim>>(var claims)) {
+      for (Claim claim : claims) {
+        hasHelped |= waiting.isEmpty() || !owned.containsKey(claim.block());
+        adopt(claim);
+      }
+    }
+    if (hasHelped) {
+      resume();
+      return;
+    }
+    session.after(1_000 * PAUSE_MILLIS, this::resume);
+    serve();
+    // Without a commit in flight, no lane will be released.
+    while (busy == 0 && !waiting.isEmpty()) {
+      waiting.remove().accept(Steps.failed(whyNone(result)));
+    }
+  }
+
+  private void resume() {
+    isClaiming = false;
+    serve();
+  }
+
+  private void adopt(Claim claim) {
+    Block own = owned.get(claim.block());
+    if (own != null) {
+      own.end = claim.end();
+      own.isUsed = false;
+      return;
+    }
+    var block = new Block(claim.end());
+    for (int i = 0; i < BLOCK_LANES; i++) {
+      block.free.add(new Ticket(block, claim.block() * BLOCK_LANES + i, claim.start()));
+    }
+    owned.put(claim.block(), block);
+  }
+
+  private static RuntimeException whyNone(CallbackResult<?> claim) {
+    String why =
+        "all %d lanes for writes are taken: try again, or write through fewer gateways and users"
+            .formatted(Lane.COUNT);
+    return claim instanceof CallbackResult.Failed<?>(var failure)
+        ? failure
+        : new AttemptAbortedException(AbortReason.of(AbortReason.Kind.OVERLOADED, why));
+  }
+
+  private static Timestamp[] endsIn(List<Entry> rows) {
+    var ends = new Timestamp[BLOCKS];
+    Arrays.fill(ends, Timestamp.ZERO);
+    for (Entry row : rows) {
+      int number = Byte.toUnsignedInt(row.key().unsafeBytes()[row.key().size() - 1]);
+      if (row.key().equals(row(number))) {
+        ends[number] = new Timestamp(Math.max(0, row.value().asNumber().orElse(0)));
+      }
+    }
+    return ends;
+  }
+
+  private static Key row(int block) {
+    byte[] key = Arrays.copyOf(EtcdSpace.LANES.unsafeBytes(), EtcdSpace.LANES.size() + 1);
+    key[key.length - 1] = (byte) block;
+    return Key.wrap(key);
+  }
+}
