@@ -82,6 +82,10 @@
               <!-- Only here: the client's adapters must refer to the application's copies. -->
               <relocations combine.children="append">
                 <relocation>
+                  <pattern>dev.meridian.etcd</pattern>
+                  <shadedPattern>meridian.shaded.dev.meridian.etcd</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>dev.meridian.v1</pattern>
                   <shadedPattern>meridian.shaded.dev.meridian.v1</shadedPattern>
                 </relocation>
