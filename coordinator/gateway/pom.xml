@@ -13,7 +13,7 @@
   <artifactId>meridian-gateway</artifactId>
   <packaging>jar</packaging>
   <name>Meridian: gateway</name>
-  <description>The PostgreSQL protocol, and the key-value API over HTTP and gRPC.</description>
+  <description>The PostgreSQL protocol, the key-value API over HTTP and gRPC, and the v3 API of etcd.</description>
 
   <dependencies>
     <dependency>

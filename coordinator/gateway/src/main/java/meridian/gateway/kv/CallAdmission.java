@@ -1,12 +1,10 @@
 package meridian.gateway.kv;
 
 import io.vertx.core.Future;
-import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import meridian.runtime.Histogram;
+import meridian.gateway.http.CallDurations;
+import meridian.gateway.http.PortLoop;
 import meridian.server.telemetry.MetricCatalog;
 import meridian.server.telemetry.Scrape;
 
@@ -17,8 +15,6 @@ final class CallAdmission {
 
   private static final int STREAMED_COMMITS_MAX = 64;
 
-  private record Series(Rpc rpc, boolean isOk) {}
-
   private final int limit;
   private final Semaphore calls;
   private final int waitingLimit;
@@ -26,7 +22,7 @@ final class CallAdmission {
   private final Semaphore pipelines;
   private final Semaphore operations;
   private final Semaphore streamedCommits = new Semaphore(STREAMED_COMMITS_MAX);
-  private final Map<Series, Histogram> durations = new ConcurrentHashMap<>();
+  private final CallDurations durations = new CallDurations();
   private volatile boolean isServing = true;
 
   CallAdmission(int limit, int waitingLimit) {
@@ -98,19 +94,11 @@ final class CallAdmission {
   }
 
   void recordDuration(Rpc rpc, boolean isOk, long startNanos) {
-    durations
-        .computeIfAbsent(new Series(rpc, isOk), _ -> new Histogram())
-        .record((System.nanoTime() - startNanos) / 1_000);
+    durations.record(rpc.name(), isOk, startNanos);
   }
 
   void addTo(Scrape scrape) {
     scrape.add(MetricCatalog.GATEWAY_WAITING, waitingLimit - waiting.availablePermits());
-    durations.forEach(
-        (series, histogram) ->
-            scrape.add(
-                MetricCatalog.GATEWAY_CALLS,
-                histogram,
-                series.rpc.name().toLowerCase(Locale.ROOT),
-                series.isOk ? "ok" : "error"));
+    durations.addTo(scrape);
   }
 }

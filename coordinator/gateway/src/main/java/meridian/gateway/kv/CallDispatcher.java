@@ -10,6 +10,8 @@ import meridian.client.MeridianException;
 import meridian.client.NonBlockingSession;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerConnectionPool.Lease;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.gateway.http.PortLoop;
 import meridian.model.ErrorReason;
 
 /// Executes calls on a caller's cluster connection, and chooses their thread. A small call of a

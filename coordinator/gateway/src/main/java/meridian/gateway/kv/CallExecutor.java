@@ -9,6 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.gateway.http.PortLimits;
+import meridian.gateway.http.PortLoop;
+import meridian.gateway.http.RequestBodyReader;
 
 /// Takes the calls of one event loop from their request to their response. Confined to that loop.
 final class CallExecutor {

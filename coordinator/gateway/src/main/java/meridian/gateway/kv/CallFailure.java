@@ -2,14 +2,12 @@ package meridian.gateway.kv;
 
 import dev.meridian.v1.Failure;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.function.Supplier;
 import meridian.client.GaveUpException;
 import meridian.client.MeridianException;
 import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
-import meridian.gateway.access.MessageBudget;
 import meridian.model.ErrorReason;
 import meridian.model.LeaseId;
 import meridian.txn.InvalidRequest;
@@ -86,18 +84,6 @@ final class CallFailure extends RuntimeException {
 
   static CallFailure shuttingDown() {
     return new CallFailure(FailureReason.UNAVAILABLE, "the gateway is shutting down: try again");
-  }
-
-  static CallFailure requestTooLarge() {
-    return new CallFailure(
-        FailureReason.LIMIT_EXCEEDED,
-        "the request has more than " + MessageBudget.MESSAGE_BYTES_MAX + " bytes: split it");
-  }
-
-  static CallFailure requestTooSlow(Duration timeout) {
-    return new CallFailure(
-        FailureReason.UNAVAILABLE,
-        "the request made no progress for " + timeout.toMillis() + " ms: try again");
   }
 
   static CallFailure unknownOutcome(String token) {

@@ -8,6 +8,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Objects;
+import meridian.gateway.http.CallMemoryBudget;
 
 /// How the messages and the status of a call appear in HTTP.
 sealed interface Encoding permits JsonEncoding, GrpcEncoding {

@@ -2,9 +2,7 @@ package meridian.gateway.kv;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.WireFormat;
 import dev.meridian.v1.Failure;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -16,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.gateway.http.GrpcFraming;
 
 /// The framing of gRPC and gRPC-Web. Vert.x's gRPC server buffers unfinished messages where no
 /// budget can count them, so it serves only [StandardServices].
@@ -27,7 +27,6 @@ enum GrpcEncoding implements Encoding {
   static final String STATUS_HEADERS =
       "grpc-status, grpc-message, meridian-reason, meridian-outcome-token, meridian-retry, meridian-outcome, meridian-epoch";
 
-  static final int PREFIX_BYTES = 5;
   private static final byte MESSAGE = 0;
   private static final byte TRAILERS = (byte) 0x80;
 
@@ -43,16 +42,17 @@ enum GrpcEncoding implements Encoding {
         this == WEB_TEXT
             ? CallFailure.parsing("the body", () -> Base64.getDecoder().decode(body))
             : body;
-    int length = frame.length - PREFIX_BYTES;
+    int length = frame.length - GrpcFraming.PREFIX_BYTES;
     if (length < 0 || frame[0] != MESSAGE || ByteBuffer.wrap(frame).getInt(1) != length) {
       throw CallFailure.invalid("expected exactly one uncompressed gRPC message");
     }
     try {
-      inspect(
-          CodedInputStream.newInstance(frame, PREFIX_BYTES, length),
+      GrpcFraming.inspect(
+          CodedInputStream.newInstance(frame, GrpcFraming.PREFIX_BYTES, length),
           type.getDescriptorForType(),
-          allowance);
-      return type.getParserForType().parseFrom(frame, PREFIX_BYTES, length);
+          allowance,
+          GrpcEncoding::rejectUnknown);
+      return type.getParserForType().parseFrom(frame, GrpcFraming.PREFIX_BYTES, length);
     } catch (IOException malformed) {
       throw CallFailure.invalid(
           "the message is not a valid %s: %s"
@@ -60,27 +60,11 @@ enum GrpcEncoding implements Encoding {
     }
   }
 
-  /// Charges a message's fields to the memory budget before parsing, and rejects unknown ones. An
-  /// unknown field may be a later release's precondition, which must not be ignored.
-  private static void inspect(CodedInputStream in, Descriptor type, CallMemoryBudget allowance)
-      throws IOException {
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      allowance.chargeField();
-      int number = WireFormat.getTagFieldNumber(tag);
-      FieldDescriptor field = type.findFieldByNumber(number);
-      if (field == null || field.getLiteType().getWireType() != WireFormat.getTagWireType(tag)) {
-        throw CallFailure.invalid(
-            "%s has no field %d of this type: use the kv.proto of the gateway's release"
-                .formatted(type.getName(), number));
-      }
-      if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-        int outer = in.pushLimit(in.readRawVarint32());
-        inspect(in, field.getMessageType(), allowance);
-        in.popLimit(outer);
-      } else {
-        in.skipField(tag);
-      }
-    }
+  /// An unknown field may be a later release's precondition, which must not be ignored.
+  private static void rejectUnknown(Descriptor type, int number) {
+    throw CallFailure.invalid(
+        "%s has no field %d of this type: use the kv.proto of the gateway's release"
+            .formatted(type.getName(), number));
   }
 
   @Override
@@ -97,7 +81,7 @@ enum GrpcEncoding implements Encoding {
   }
 
   private static Buffer prefix(byte kind, int length) {
-    return Buffer.buffer(PREFIX_BYTES).appendByte(kind).appendInt(length);
+    return Buffer.buffer(GrpcFraming.PREFIX_BYTES).appendByte(kind).appendInt(length);
   }
 
   private Buffer trailers(byte[] lines) {
@@ -123,7 +107,7 @@ enum GrpcEncoding implements Encoding {
     Failure details = failure.toMessage();
     Map<String, String> status = new TreeMap<>();
     status.put("grpc-status", String.valueOf(failure.reason().grpcStatus.code));
-    status.put("grpc-message", percentEncoded(details.getMessage()));
+    status.put("grpc-message", GrpcFraming.percentEncoded(details.getMessage()));
     status.put("meridian-reason", details.getReason());
     status.put("meridian-retry", details.getRetry());
     if (details.hasOutcome()) {
@@ -136,17 +120,6 @@ enum GrpcEncoding implements Encoding {
       status.put("meridian-outcome-token", details.getOutcomeToken());
     }
     return end(response, status);
-  }
-
-  /// Percent-encodes a gRPC status message. Punctuation stays unencoded, because grpc-js would not
-  /// decode it.
-  static String percentEncoded(String message) {
-    var encoded = new StringBuilder();
-    for (byte b : message.getBytes(StandardCharsets.UTF_8)) {
-      encoded.append(
-          b > ' ' && b <= '~' && b != '%' ? Character.toString(b) : "%%%02X".formatted(b));
-    }
-    return encoded.toString();
   }
 
   private Future<Void> end(HttpServerResponse response, Map<String, String> status) {

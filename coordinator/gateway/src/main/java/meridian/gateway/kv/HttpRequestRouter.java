@@ -7,9 +7,11 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;
+import meridian.gateway.http.BrowserPolicy;
+import meridian.gateway.http.HttpPort;
 
 /// Routes the requests of the HTTP port. Confined to one event loop.
-final class HttpRequestRouter {
+final class HttpRequestRouter implements HttpPort.Handler {
   private final Vertx vertx;
   private final BrowserPolicy browsers;
   private final CallExecutor calls;
@@ -24,7 +26,13 @@ final class HttpRequestRouter {
     this.calls = calls;
   }
 
-  void handle(HttpServerRequest request) {
+  @Override
+  public void onShutdown() {
+    calls.stopLongCalls(CallFailure.shuttingDown());
+  }
+
+  @Override
+  public void handle(HttpServerRequest request) {
     try {
       browsers.check(request);
       route(request, Objects.requireNonNullElse(request.path(), ""));

@@ -1,8 +1,6 @@
 package meridian.gateway.kv;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -10,14 +8,11 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.exc.JacksonIOException;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.util.JsonRecyclerPools;
+import java.util.Optional;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.gateway.http.JsonReader;
+import meridian.gateway.http.JsonWriter;
+import meridian.txn.InvalidRequest;
 
 /// Protobuf's JSON mapping, one message per line. Fields without presence are printed even if
 /// empty, so callers need no defaults.
@@ -25,13 +20,16 @@ record JsonEncoding() implements Encoding {
   static final String SINGLE = "application/json";
   static final String STREAM = "application/x-ndjson";
 
-  /// By default, Jackson would keep buffers for each thread, and so for each open watch.
-  private static final JsonFactory JSON =
-      JsonFactory.builder().recyclerPool(JsonRecyclerPools.sharedBoundedPool()).build();
+  private static final JsonWriter WRITER =
+      new JsonWriter(FieldDescriptor::getJsonName, JsonEncoding::isPrinted);
 
   @Override
   public Message decode(byte[] body, Message type, CallMemoryBudget allowance) {
-    return JsonReader.read(body, type, allowance);
+    try {
+      return JsonReader.read(body, type, allowance, JsonReader.Extras.REJECTED);
+    } catch (InvalidRequest refused) {
+      throw CallFailure.of(refused, false);
+    }
   }
 
   @Override
@@ -41,14 +39,7 @@ record JsonEncoding() implements Encoding {
 
   @Override
   public void encode(Message message, OutputStream out) throws IOException {
-    try (JsonGenerator json =
-        JSON.createGenerator(
-            ObjectWriteContext.empty(), new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
-      writeMessage(json, message);
-      json.writeRaw('\n');
-    } catch (JacksonIOException unwritable) {
-      throw unwritable.getCause();
-    }
+    WRITER.write(message, Optional.empty(), out);
   }
 
   @Override
@@ -75,53 +66,10 @@ record JsonEncoding() implements Encoding {
     return Buffer.buffer(object.encode() + "\n");
   }
 
-  private static void writeMessage(JsonGenerator json, Message message) {
-    json.writeStartObject();
-    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-      if (isPrinted(message, field)) {
-        json.writeName(field.getJsonName());
-        if (field.isMapField()) {
-          writeMap(json, (List<?>) message.getField(field));
-        } else {
-          writeValue(json, message.getField(field));
-        }
-      }
-    }
-    json.writeEndObject();
-  }
-
   private static boolean isPrinted(Message message, FieldDescriptor field) {
     if (field.isRepeated()) {
       return !MessageFields.isAlternativeForm(field) || message.getRepeatedFieldCount(field) > 0;
     }
     return !field.hasPresence() || message.hasField(field);
-  }
-
-  private static void writeMap(JsonGenerator json, List<?> entries) {
-    json.writeStartObject();
-    for (Object each : entries) {
-      var entry = (MapEntry<?, ?>) each;
-      json.writeName((String) entry.getKey());
-      writeValue(json, entry.getValue());
-    }
-    json.writeEndObject();
-  }
-
-  private static void writeValue(JsonGenerator json, Object content) {
-    switch (content) {
-      case Message message -> writeMessage(json, message);
-      case List<?> list -> {
-        json.writeStartArray();
-        for (Object element : list) {
-          writeValue(json, element);
-        }
-        json.writeEndArray();
-      }
-      case ByteString bytes -> json.writeBinary(bytes.newInput(), bytes.size());
-      case Long number -> json.writeString(number.toString()); // JavaScript rounds large numbers
-      case Integer number -> json.writeNumber(number);
-      case Boolean truth -> json.writeBoolean(truth);
-      default -> json.writeString((String) content);
-    }
   }
 }

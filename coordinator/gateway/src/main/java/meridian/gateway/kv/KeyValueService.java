@@ -28,6 +28,7 @@ import meridian.client.Database;
 import meridian.client.PermanentException;
 import meridian.client.Tokens;
 import meridian.gateway.access.CallerCredentials;
+import meridian.gateway.http.CallMemoryBudget;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.txn.ReadBudget;

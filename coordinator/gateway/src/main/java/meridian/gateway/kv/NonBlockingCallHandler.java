@@ -12,6 +12,8 @@ import java.util.function.Consumer;
 import meridian.client.Database;
 import meridian.client.NonBlockingSession;
 import meridian.client.ReadOptions;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.gateway.http.PortLoop;
 import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.Timestamp;

@@ -7,6 +7,7 @@ import meridian.client.Database;
 import meridian.client.PermanentException;
 import meridian.client.Revision;
 import meridian.client.Watch;
+import meridian.gateway.http.CallMemoryBudget;
 import meridian.model.Change;
 import meridian.model.ErrorReason;
 

@@ -11,6 +11,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Supplier;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.gateway.http.GrpcMessageReader;
+import meridian.gateway.http.PortLoop;
 
 /// Implements the Pipeline call: runs the operations of a request stream concurrently, and streams
 /// their results. Confined to one event loop.
@@ -71,7 +75,14 @@ final class PipelineCall {
     this.admission = admission;
     this.dispatcher = dispatcher;
     this.budget = budget;
-    this.input = new GrpcMessageReader(request, loop, budget, this::stop);
+    if (request.version() != HttpVersion.HTTP_2 || Encoding.of(request) != GrpcEncoding.NATIVE) {
+      throw new CallFailure(
+          FailureReason.UNIMPLEMENTED,
+          "this call requires gRPC over HTTP/2: with JSON or gRPC-Web, send separate calls");
+    }
+    this.input =
+        new GrpcMessageReader(
+            request, loop, budget, refused -> stop(CallFailure.of(refused, false)));
   }
 
   /// @return whether the stream ended normally, once its last operation has finished

@@ -15,6 +15,7 @@ import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.RetriableException;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.CallMemoryBudget;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;

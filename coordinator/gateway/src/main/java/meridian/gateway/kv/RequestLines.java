@@ -7,6 +7,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.gateway.http.PortLoop;
+import meridian.gateway.http.Refusals;
 
 /// Gives a thread the lines of a request's body as they arrive. The sender waits while the thread
 /// is busy.
@@ -59,7 +62,7 @@ final class RequestLines {
         end++;
       }
       if (line.size() + end - position > MessageBudget.MESSAGE_BYTES_MAX) {
-        throw CallFailure.requestTooLarge();
+        throw CallFailure.of(Refusals.requestTooLarge(), false);
       }
       allowance.charge(end - position);
       line.write(chunk, position, end - position);
@@ -99,7 +102,8 @@ final class RequestLines {
     try {
       return Optional.ofNullable(
               events.poll(loop.transferTimeout().toNanos(), TimeUnit.NANOSECONDS))
-          .orElseThrow(() -> CallFailure.requestTooSlow(loop.transferTimeout()));
+          .orElseThrow(
+              () -> CallFailure.of(Refusals.requestTooSlow(loop.transferTimeout()), false));
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
       throw CallFailure.shuttingDown();

@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import meridian.gateway.http.ConnectionLimiter;
+import meridian.gateway.http.PortLoop;
 
 /// Writes the response of a call. A large message is written in chunks by a thread that waits for
 /// each to leave, so a slow reader holds only one message. The transfer timeout applies to each

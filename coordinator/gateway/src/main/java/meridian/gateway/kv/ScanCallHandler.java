@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.gateway.http.CallMemoryBudget;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;

@@ -5,6 +5,8 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.txn.InvalidRequest;
 
 /// Gives the simulator the gateway's calls, whose handlers are private to this package.
 public final class SimulatedGateway {
@@ -18,7 +20,7 @@ public final class SimulatedGateway {
       return rpc.waits()
           ? new LockCallHandler(service.session(request)).acquire(request, () -> true)
           : service.execute(request);
-    } catch (CallFailure | MeridianException failure) {
+    } catch (CallFailure | InvalidRequest | MeridianException failure) {
       return CallFailure.of(failure, rpc.isWrite()).toMessage();
     }
   }

@@ -18,6 +18,7 @@ import io.vertx.grpc.server.Service;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import meridian.gateway.http.ConnectionLimiter;
 import meridian.vertx.ForwardingRequest;
 
 /// gRPC's reflection and health services. They need no login.

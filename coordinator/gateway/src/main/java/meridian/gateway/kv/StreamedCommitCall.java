@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.CallMemoryBudget;
 import meridian.sql.engine.session.StatementMemory;
 
 /// Receives a [StreamedCommit] as lines of JSON, and executes it. Execution blocks.
@@ -51,6 +52,7 @@ record StreamedCommitCall(RequestLines lines, MessageBudget budget, CutOffGuard 
   private Optional<CommitRequest> next(CallMemoryBudget allowance) {
     return lines
         .next(allowance)
-        .map(line -> (CommitRequest) JsonReader.read(line, Rpc.COMMIT.request, allowance));
+        .map(
+            line -> (CommitRequest) new JsonEncoding().decode(line, Rpc.COMMIT.request, allowance));
   }
 }

@@ -40,6 +40,8 @@ import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.SlowPeer;
+import meridian.gateway.http.CallMemoryBudget;
+import meridian.gateway.http.PortLimits;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;

@@ -39,6 +39,7 @@ import meridian.client.Options;
 import meridian.client.Tokens;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.TestServer;
+import meridian.gateway.http.PortLimits;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Outcome;

@@ -19,6 +19,7 @@ import meridian.client.ReadOptions;
 import meridian.client.Tokens;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.TestServer;
+import meridian.gateway.http.PortLimits;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;

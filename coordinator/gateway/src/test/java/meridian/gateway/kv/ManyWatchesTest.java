@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import meridian.client.Batch;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.PortLimits;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.runtime.grpc.NodeServer;

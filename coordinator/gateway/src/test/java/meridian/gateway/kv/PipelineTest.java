@@ -29,6 +29,7 @@ import meridian.client.Options;
 import meridian.client.fake.InMemoryTransport;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.PortLimits;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import meridian.fuzz.Fuzzer;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.CallMemoryBudget;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;

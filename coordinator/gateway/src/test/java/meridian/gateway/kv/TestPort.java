@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.http.PortLimits;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.NodeServer;
 

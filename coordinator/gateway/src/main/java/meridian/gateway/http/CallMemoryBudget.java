@@ -1,4 +1,4 @@
-package meridian.gateway.kv;
+package meridian.gateway.http;
 
 import meridian.gateway.access.MessageBudget;
 import meridian.model.ErrorReason;
@@ -8,9 +8,9 @@ import meridian.txn.ReadBudget;
 
 /// Accounts for the memory of one call: its body, the objects parsed from the body, and the rows
 /// that it has read.
-final class CallMemoryBudget implements ReadBudget, AutoCloseable {
+public final class CallMemoryBudget implements ReadBudget, AutoCloseable {
   /// The maximum number of fields in a request; enough for a transaction of maximum size.
-  static final int FIELDS_MAX = 500_000;
+  public static final int FIELDS_MAX = 500_000;
 
   /// The approximate heap size of a parsed field, which may take only two bytes on the wire.
   private static final int FIELD_BYTES = 64;
@@ -21,14 +21,14 @@ final class CallMemoryBudget implements ReadBudget, AutoCloseable {
   private long rowBytes;
   private int fields;
 
-  CallMemoryBudget(MessageBudget budget) {
+  public CallMemoryBudget(MessageBudget budget) {
     reservation = budget.reserve();
     limitBytes = budget.limitBytes();
   }
 
-  synchronized void charge(long bytes) {
+  public synchronized void charge(long bytes) {
     if (!reservation.grow(bytes)) {
-      throw CallFailure.of(refusal(bytes), false);
+      throw refusal(bytes);
     }
     chargedBytes += bytes;
   }
@@ -64,10 +64,10 @@ final class CallMemoryBudget implements ReadBudget, AutoCloseable {
                 .formatted(limitBytes));
   }
 
-  void chargeField() {
+  public void chargeField() {
     if (++fields > FIELDS_MAX) {
-      throw new CallFailure(
-          FailureReason.LIMIT_EXCEEDED,
+      throw new InvalidRequest(
+          ErrorReason.LIMIT_EXCEEDED,
           "the request has more than " + FIELDS_MAX + " fields: split it");
     }
     charge(FIELD_BYTES);

@@ -1,4 +1,4 @@
-package meridian.gateway.kv;
+package meridian.gateway.http;
 
 import io.netty.channel.Channel;
 import io.vertx.core.http.HttpConnection;
@@ -11,18 +11,18 @@ import meridian.runtime.grpc.SendProgress;
 import meridian.vertx.Channels;
 
 /// Limits the connections of a port. Thread-safe.
-final class ConnectionLimiter {
+public final class ConnectionLimiter {
   /// As long as the transfer timeout, since it also applies to a live caller that does not read.
   private static final int UNACKNOWLEDGED_MILLIS = (int) PortLimits.DEFAULT.transfer().toMillis();
 
   private final Set<Channel> open = ConcurrentHashMap.newKeySet();
   private final int limit;
 
-  ConnectionLimiter(int limit) {
+  public ConnectionLimiter(int limit) {
     this.limit = limit;
   }
 
-  void admit(HttpConnection connection) {
+  public void admit(HttpConnection connection) {
     connection.exceptionHandler(_ -> {}); // Vert.x would log every broken connection as severe
     Channel channel = Channels.of(connection);
     if (open.add(channel)) {
@@ -40,7 +40,7 @@ final class ConnectionLimiter {
   /// writes.
   @SuppressWarnings(
       "FutureReturnValueIgnored") // close() fails only if the channel is already closed
-  static void abort(HttpConnection connection) {
+  public static void abort(HttpConnection connection) {
     Optional.ofNullable(Channels.of(connection).pipeline().firstContext())
         .ifPresent(first -> first.close());
   }

@@ -1,7 +1,9 @@
-package meridian.gateway.kv;
+package meridian.gateway.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Message;
@@ -9,14 +11,19 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStreamReader;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import meridian.model.ErrorReason;
 import meridian.model.Limits;
+import meridian.txn.InvalidRequest;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -32,7 +39,13 @@ import tools.jackson.core.util.JsonRecyclerPools;
 /// Parses protobuf's JSON mapping strictly. `JsonFormat` builds an unbounded tree first, and
 /// accepts input that would change a write silently: a repeated name replaces the earlier one, and
 /// an unpaired surrogate is stored as a question mark.
-final class JsonReader {
+public final class JsonReader {
+  /// What becomes of a field that is unknown, or null.
+  public enum Extras {
+    REJECTED,
+    IGNORED
+  }
+
   /// The length limit of a JSON string, which fits the largest value in base64. Parsing a string
   /// takes several times its size in memory.
   private static final int STRING_CHARS_MAX = 2 * Limits.VALUE_BYTES_MAX;
@@ -49,35 +62,63 @@ final class JsonReader {
 
   private final JsonParser parser;
   private final CallMemoryBudget allowance;
+  private final Extras extras;
 
-  private JsonReader(JsonParser parser, CallMemoryBudget allowance) {
+  private JsonReader(JsonParser parser, CallMemoryBudget allowance, Extras extras) {
+    this.extras = extras;
     this.parser = parser;
     this.allowance = allowance;
   }
 
-  static Message read(byte[] body, Message type, CallMemoryBudget allowance) {
+  /// Reads a body of one object.
+  public static Message read(byte[] body, Message type, CallMemoryBudget allowance, Extras extras) {
+    return parse(
+        body,
+        parser -> {
+          parser.nextToken();
+          Message message =
+              new JsonReader(parser, allowance, extras).message(type.newBuilderForType());
+          if (parser.nextToken() != null) {
+            throw new InvalidRequest(
+                "the body continues after its JSON object: send one request at a time");
+          }
+          return message;
+        });
+  }
+
+  /// Reads a body of any number of objects.
+  public static List<Message> readAll(
+      byte[] body, Message type, CallMemoryBudget allowance, Extras extras) {
+    return parse(
+        body,
+        parser -> {
+          List<Message> messages = new ArrayList<>();
+          while (parser.nextToken() != null) {
+            allowance.chargeField();
+            messages.add(
+                new JsonReader(parser, allowance, extras).message(type.newBuilderForType()));
+          }
+          return messages;
+        });
+  }
+
+  private static <T> T parse(byte[] body, Function<JsonParser, T> reader) {
     var text =
         new InputStreamReader(new ByteArrayInputStream(body), StandardCharsets.UTF_8.newDecoder());
     try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
-      parser.nextToken();
-      Message message = new JsonReader(parser, allowance).message(type.newBuilderForType());
-      if (parser.nextToken() != null) {
-        throw CallFailure.invalid(
-            "the body continues after its JSON object: send one request at a time");
-      }
-      return message;
+      return reader.apply(parser);
     } catch (StreamConstraintsException tooLong) {
-      throw new CallFailure(
-          FailureReason.LIMIT_EXCEEDED,
+      throw new InvalidRequest(
+          ErrorReason.LIMIT_EXCEEDED,
           "a JSON string, name or number is too long: the limit is %d bytes for a key, and %d for a value"
               .formatted(Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX));
     } catch (JacksonIOException undecodable) {
-      throw CallFailure.invalid(
+      throw new InvalidRequest(
           "the body is not valid UTF-8: send bytes as base64, in fields such as binaryValue");
     } catch (UnexpectedEndOfInputException cut) {
-      throw CallFailure.invalid("the body is not valid JSON: it ends before its object is closed");
+      throw new InvalidRequest("the body is not valid JSON: it ends before its object is closed");
     } catch (JacksonException malformed) {
-      throw CallFailure.invalid("the body is not valid JSON: " + malformed.getOriginalMessage());
+      throw new InvalidRequest("the body is not valid JSON: " + malformed.getOriginalMessage());
     }
   }
 
@@ -85,11 +126,17 @@ final class JsonReader {
     expect(parser.hasToken(JsonToken.START_OBJECT), "a JSON object");
     Set<GenericDescriptor> given = new HashSet<>();
     while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-      FieldDescriptor field = field(message.getDescriptorForType(), parser.currentName());
+      Descriptor type = message.getDescriptorForType();
+      Optional<FieldDescriptor> known = field(type, parser.currentName());
+      boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL;
+      if (extras == Extras.IGNORED && (known.isEmpty() || isNull)) {
+        parser.skipChildren();
+        continue;
+      }
+      FieldDescriptor field = known.orElseThrow(() -> unknownField(type));
       // Reject null, which protobuf's JSON mapping treats as an absent field. A client that sent
       // null for a precondition's token by mistake would otherwise commit unconditionally.
-      expect(
-          parser.nextToken() != JsonToken.VALUE_NULL, "a value other than null, or no such field");
+      expect(!isNull, "a value other than null, or no such field");
       expect(
           given.add(Objects.requireNonNullElse(field.getRealContainingOneof(), field)),
           "only one of this field and its alternatives");
@@ -107,26 +154,27 @@ final class JsonReader {
     return message.build();
   }
 
-  private FieldDescriptor field(Descriptor type, String name) {
+  private static Optional<FieldDescriptor> field(Descriptor type, String name) {
     return type.getFields().stream()
         .filter(field -> field.getJsonName().equals(name) || field.getName().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                expected(
-                    "one of the fields "
-                        + type.getFields().stream()
-                            .map(FieldDescriptor::getJsonName)
-                            .collect(Collectors.joining(", "))));
+        .findFirst();
+  }
+
+  private InvalidRequest unknownField(Descriptor type) {
+    return expected(
+        "one of the fields "
+            + type.getFields().stream()
+                .map(FieldDescriptor::getJsonName)
+                .collect(Collectors.joining(", ")));
   }
 
   private void map(Message.Builder message, FieldDescriptor field) {
     expect(parser.hasToken(JsonToken.START_OBJECT), "a JSON object");
     while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
       Message.Builder entry = message.newBuilderForField(field);
-      entry.setField(MessageFields.field(entry, "key"), unicode());
+      entry.setField(entry.getDescriptorForType().findFieldByName("key"), unicode());
       parser.nextToken();
-      FieldDescriptor value = MessageFields.field(entry, "value");
+      FieldDescriptor value = entry.getDescriptorForType().findFieldByName("value");
       message.addRepeatedField(field, entry.setField(value, value(entry, value)).build());
     }
   }
@@ -150,8 +198,17 @@ final class JsonReader {
         expect(parser.currentToken().isBoolean(), "true or false");
         yield parser.getBooleanValue();
       }
-      case FLOAT, DOUBLE, ENUM -> throw new IllegalStateException("unsupported type of " + field);
+      case ENUM -> constant(field.getEnumType());
+      case FLOAT, DOUBLE -> throw new IllegalStateException("unsupported type of " + field);
     };
+  }
+
+  private EnumValueDescriptor constant(EnumDescriptor type) {
+    if (parser.hasToken(JsonToken.VALUE_NUMBER_INT)) {
+      return type.findValueByNumberCreatingIfUnknown(integer(Integer.SIZE).intValue());
+    }
+    return Optional.ofNullable(type.findValueByName(parser.getString()))
+        .orElseThrow(() -> expected("one of " + type.getValues()));
   }
 
   private String unicode() {
@@ -188,9 +245,9 @@ final class JsonReader {
     }
   }
 
-  private CallFailure expected(String what) {
+  private InvalidRequest expected(String what) {
     String path = parser.streamReadContext().pathAsPointer().toString();
-    return CallFailure.invalid(
+    return new InvalidRequest(
         (path.isEmpty() ? "the body" : path.substring(1)) + ": expected " + what);
   }
 }

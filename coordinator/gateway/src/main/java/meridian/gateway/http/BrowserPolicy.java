@@ -1,30 +1,34 @@
-package meridian.gateway.kv;
+package meridian.gateway.http;
 
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
 import java.util.List;
+import meridian.model.ErrorReason;
 import meridian.net.HostPort;
+import meridian.txn.InvalidRequest;
 
 /// Keeps web pages from using a gateway that only the user's machine or network can reach.
-final class BrowserPolicy {
+public final class BrowserPolicy {
   private final List<String> origins;
+  private final String exposedHeaders;
   private final String host;
   private final boolean isLoopback;
 
-  BrowserPolicy(HostPort listen, List<String> origins) {
+  public BrowserPolicy(HostPort listen, List<String> origins, String exposedHeaders) {
+    this.exposedHeaders = exposedHeaders;
     this.origins = origins;
     this.host = listen.host();
     this.isLoopback = listen.isLoopback();
   }
 
   /// Throws if the request is refused, and adds the CORS headers for an allowed origin.
-  void check(HttpServerRequest request) {
+  public void check(HttpServerRequest request) {
     HostAndPort authority = request.authority();
     // Prevent DNS rebinding, in which a web page makes its own host name resolve to loopback. With
     // TLS no check is needed, since the browser rejects a certificate that lacks that name.
     if (isLoopback && !request.isSSL() && authority != null && !isLocal(authority.host())) {
-      throw new CallFailure(
-          FailureReason.PERMISSION_DENIED,
+      throw new InvalidRequest(
+          ErrorReason.PERMISSION_DENIED,
           "a gateway on loopback does not answer for the host "
               + authority.host()
               + ": use localhost or an IP address");
@@ -34,8 +38,8 @@ final class BrowserPolicy {
       return;
     }
     if (!origins.contains(origin)) {
-      throw new CallFailure(
-          FailureReason.PERMISSION_DENIED,
+      throw new InvalidRequest(
+          ErrorReason.PERMISSION_DENIED,
           "requests from web pages at " + origin + " are refused: allow them with --http-origin");
     }
     request
@@ -46,7 +50,7 @@ final class BrowserPolicy {
             "access-control-allow-headers",
             "authorization, content-type, grpc-timeout, x-grpc-web, x-user-agent,"
                 + " traceparent, tracestate, baggage")
-        .putHeader("access-control-expose-headers", GrpcEncoding.STATUS_HEADERS)
+        .putHeader("access-control-expose-headers", exposedHeaders)
         .putHeader("access-control-max-age", "600");
   }
 

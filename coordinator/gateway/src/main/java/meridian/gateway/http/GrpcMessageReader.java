@@ -1,4 +1,4 @@
-package meridian.gateway.kv;
+package meridian.gateway.http;
 
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -8,10 +8,10 @@ import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.gateway.access.MessageBudget;
+import meridian.txn.InvalidRequest;
 import meridian.vertx.Channels;
 
 /// Splits a gRPC request stream into messages, within the limits on size, memory and time. Confined
@@ -21,14 +21,14 @@ import meridian.vertx.Channels;
 /// stops the sender. Pausing the request would do that too, but Vert.x would then queue the bytes
 /// where no budget counts them, and let them fill the window that all calls of the connection
 /// share.
-final class GrpcMessageReader implements AutoCloseable {
+public final class GrpcMessageReader implements AutoCloseable {
   /// How far a sender may run ahead, once it has used its initial window.
   private static final int WINDOW_BYTES = 256 << 10;
 
   private final HttpServerRequest request;
   private final PortLoop loop;
   private final CallMemoryBudget allowance;
-  private final Consumer<CallFailure> onFailure;
+  private final Consumer<InvalidRequest> onFailure;
   private final Channel channel;
   private final Http2Connection connection;
   private Buffer received = Buffer.buffer();
@@ -40,17 +40,12 @@ final class GrpcMessageReader implements AutoCloseable {
   private boolean hasEnded;
   private boolean isClosed;
 
-  /// @throws CallFailure if the request's protocol has no request streams
-  GrpcMessageReader(
+  /// @param request a gRPC request over HTTP/2
+  public GrpcMessageReader(
       HttpServerRequest request,
       PortLoop loop,
       MessageBudget budget,
-      Consumer<CallFailure> onFailure) {
-    if (request.version() != HttpVersion.HTTP_2 || Encoding.of(request) != GrpcEncoding.NATIVE) {
-      throw new CallFailure(
-          FailureReason.UNIMPLEMENTED,
-          "this call requires gRPC over HTTP/2: with JSON or gRPC-Web, send separate calls");
-    }
+      Consumer<InvalidRequest> onFailure) {
     this.request = request;
     this.loop = loop;
     this.allowance = new CallMemoryBudget(budget);
@@ -60,7 +55,7 @@ final class GrpcMessageReader implements AutoCloseable {
   }
 
   /// @param onInput called when bytes have arrived, and at the end of the stream
-  void start(Runnable onInput) {
+  public void start(Runnable onInput) {
     request
         .handler(
             chunk -> {
@@ -82,25 +77,25 @@ final class GrpcMessageReader implements AutoCloseable {
     try {
       allowance.charge(chunk.length());
       received.appendBuffer(chunk);
-    } catch (CallFailure exhausted) {
+    } catch (InvalidRequest exhausted) {
       fail(exhausted);
     }
   }
 
   /// Whether no further message will be returned.
-  boolean isExhausted() {
+  public boolean isExhausted() {
     return isClosed || (hasEnded && available() == 0);
   }
 
   /// Takes the next message with its prefix, if it is complete. It no longer counts against the
   /// budget.
-  Optional<byte[]> next() {
+  public Optional<byte[]> next() {
     if (isTooLarge()) {
-      fail(CallFailure.requestTooLarge());
+      fail(Refusals.requestTooLarge());
     } else if (available() >= nextBytes()) {
       return Optional.of(take((int) nextBytes()));
     } else if (hasEnded && available() > 0) {
-      fail(CallFailure.invalid("the stream ends within a message"));
+      fail(new InvalidRequest("the stream ends within a message"));
     }
     return Optional.empty();
   }
@@ -123,8 +118,8 @@ final class GrpcMessageReader implements AutoCloseable {
 
   /// The size of the next message with its prefix, as far as it is known.
   private long nextBytes() {
-    return GrpcEncoding.PREFIX_BYTES
-        + (available() < GrpcEncoding.PREFIX_BYTES ? 0 : received.getUnsignedInt(position + 1));
+    return GrpcFraming.PREFIX_BYTES
+        + (available() < GrpcFraming.PREFIX_BYTES ? 0 : received.getUnsignedInt(position + 1));
   }
 
   private boolean isTooLarge() {
@@ -133,7 +128,7 @@ final class GrpcMessageReader implements AutoCloseable {
 
   /// Lets the sender continue, or stops it. Call this after each input, once all wanted messages
   /// have been taken.
-  void regulate() {
+  public void regulate() {
     boolean needsBytes = available() < nextBytes() && !isTooLarge();
     if (!needsBytes) {
       cancelDeadline();
@@ -141,7 +136,7 @@ final class GrpcMessageReader implements AutoCloseable {
       deadline =
           Optional.of(
               loop.afterTransferTimeout(
-                  () -> fail(CallFailure.requestTooSlow(loop.transferTimeout()))));
+                  () -> fail(Refusals.requestTooSlow(loop.transferTimeout()))));
     }
     setWindow(needsBytes ? WINDOW_BYTES : 0);
   }
@@ -170,7 +165,7 @@ final class GrpcMessageReader implements AutoCloseable {
     deadline = Optional.empty();
   }
 
-  private void fail(CallFailure failure) {
+  private void fail(InvalidRequest failure) {
     close();
     onFailure.accept(failure);
   }

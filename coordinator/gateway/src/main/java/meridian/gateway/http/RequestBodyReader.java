@@ -1,4 +1,4 @@
-package meridian.gateway.kv;
+package meridian.gateway.http;
 
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -7,36 +7,38 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import meridian.gateway.access.MessageBudget;
+import meridian.model.ErrorReason;
+import meridian.txn.InvalidRequest;
 
 /// Collects request bodies within limits on size, number and time. Confined to one event loop.
-final class RequestBodyReader {
+public final class RequestBodyReader {
   private final PortLoop loop;
   private final PortLimits limits;
 
   /// The uploads in progress, oldest first.
   private final SequencedSet<Upload> unfinished = new LinkedHashSet<>();
 
-  RequestBodyReader(PortLoop loop, PortLimits limits) {
+  public RequestBodyReader(PortLoop loop, PortLimits limits) {
     this.loop = loop;
     this.limits = limits;
   }
 
-  /// Reads a request's body. If the result fails with a [CallFailure], the rest of the body is
+  /// Reads a request's body. If the result fails with a [InvalidRequest], the rest of the body is
   /// discarded.
-  Future<byte[]> read(HttpServerRequest request, CallMemoryBudget allowance) {
+  public Future<byte[]> read(HttpServerRequest request, CallMemoryBudget allowance) {
     if (unfinished.size() >= limits.calls()) {
       // Evict the oldest upload. Refusing the newest would let stalled callers lock all others out.
       unfinished
           .getFirst()
           .fail(
-              new CallFailure(
-                  FailureReason.UNAVAILABLE,
+              new InvalidRequest(
+                  ErrorReason.UNAVAILABLE,
                   "more than " + limits.calls() + " requests are incomplete: try again"));
     }
     var upload = new Upload(allowance);
     unfinished.add(upload);
     var deadline =
-        loop.afterTransferTimeout(() -> upload.fail(CallFailure.requestTooSlow(limits.transfer())));
+        loop.afterTransferTimeout(() -> upload.fail(Refusals.requestTooSlow(limits.transfer())));
     request
         .handler(
             chunk -> {
@@ -44,7 +46,7 @@ final class RequestBodyReader {
               upload.append(chunk);
             })
         .endHandler(_ -> upload.end())
-        .exceptionHandler(_ -> upload.fail(CallFailure.invalid("the request is incomplete")));
+        .exceptionHandler(_ -> upload.fail(new InvalidRequest("the request is incomplete")));
     return upload.result.future().andThen(_ -> deadline.cancel());
   }
 
@@ -62,13 +64,13 @@ final class RequestBodyReader {
         return;
       }
       if (body.length() + chunk.length() > MessageBudget.MESSAGE_BYTES_MAX) {
-        fail(CallFailure.requestTooLarge());
+        fail(Refusals.requestTooLarge());
         return;
       }
       try {
         allowance.charge(chunk.length());
         body.appendBuffer(chunk);
-      } catch (CallFailure exhausted) {
+      } catch (InvalidRequest exhausted) {
         fail(exhausted);
       }
     }
@@ -77,7 +79,7 @@ final class RequestBodyReader {
       result.tryComplete(release().getBytes());
     }
 
-    void fail(CallFailure failure) {
+    void fail(InvalidRequest failure) {
       release();
       result.tryFail(failure);
     }

@@ -1,4 +1,4 @@
-package meridian.gateway.kv;
+package meridian.gateway.http;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.txn.CallbackResult;
 
-/// One event loop of the HTTP port. Its methods must be called on that loop, and their futures
+/// One event loop of an HTTP port. Its methods must be called on that loop, and their futures
 /// complete on it.
-final class PortLoop {
+public final class PortLoop {
   /// The size up to which a message is processed on the loop. A larger one would delay the loop's
   /// other connections.
-  static final int SMALL_BYTES = 32 << 10;
+  public static final int SMALL_BYTES = 32 << 10;
 
   private final Context context;
   private final Duration transferTimeout;
@@ -28,23 +28,23 @@ final class PortLoop {
 
   private boolean hasTimer;
 
-  PortLoop(Context context, Duration transferTimeout) {
+  public PortLoop(Context context, Duration transferTimeout) {
     this.context = context;
     this.transferTimeout = transferTimeout;
   }
 
   /// May be called on any thread.
-  Context context() {
+  public Context context() {
     return context;
   }
 
   /// May be called on any thread.
-  Duration transferTimeout() {
+  public Duration transferTimeout() {
     return transferTimeout;
   }
 
   /// Starts an asynchronous step, and turns an exception into a failed future.
-  static <T> Future<T> catching(Supplier<Future<T>> step) {
+  public static <T> Future<T> catching(Supplier<Future<T>> step) {
     try {
       return step.get();
     } catch (RuntimeException | Error failure) {
@@ -53,7 +53,7 @@ final class PortLoop {
   }
 
   /// Runs blocking work on a virtual thread.
-  <T> Future<T> onThread(Supplier<T> work) {
+  public <T> Future<T> onThread(Supplier<T> work) {
     Promise<T> promise = Promise.promise();
     Thread.startVirtualThread(
         () -> complete(promise, catching(() -> Future.succeededFuture(work.get()))));
@@ -61,7 +61,7 @@ final class PortLoop {
   }
 
   /// Runs work that does not block: at once if it processes few bytes, and otherwise on a thread.
-  <T> Future<T> compute(long bytes, Supplier<T> work) {
+  public <T> Future<T> compute(long bytes, Supplier<T> work) {
     return bytes <= SMALL_BYTES
         ? catching(() -> Future.succeededFuture(work.get()))
         : onThread(work);
@@ -69,7 +69,7 @@ final class PortLoop {
 
   /// Starts an operation of the client library. Its result is always queued, so that nothing else
   /// runs while the callback holds the connection's lock.
-  <T> Future<T> fromCallback(Consumer<Consumer<CallbackResult<T>>> operation) {
+  public <T> Future<T> fromCallback(Consumer<Consumer<CallbackResult<T>>> operation) {
     Promise<T> promise = Promise.promise();
     operation.accept(
         result -> {
@@ -93,7 +93,7 @@ final class PortLoop {
   /// Writes to a caller, and disconnects it if it does not read in time.
   ///
   /// @return whether the bytes have left; it never fails
-  Future<Boolean> write(HttpConnection connection, Supplier<Future<Void>> output) {
+  public Future<Boolean> write(HttpConnection connection, Supplier<Future<Void>> output) {
     Promise<Boolean> written = Promise.promise();
     TransferDeadline deadline =
         afterTransferTimeout(
@@ -110,7 +110,7 @@ final class PortLoop {
     return written.future();
   }
 
-  TransferDeadline afterTransferTimeout(Runnable action) {
+  public TransferDeadline afterTransferTimeout(Runnable action) {
     var deadline = new TransferDeadline(action);
     deadlines.add(deadline);
     setTimer();
@@ -137,7 +137,7 @@ final class PortLoop {
   }
 
   /// The time by which a transfer must have ended or made progress.
-  final class TransferDeadline {
+  public final class TransferDeadline {
     /// The least that counts as progress, so that a trickle cannot hold its memory for ever.
     private static final int STEP_BYTES = 8 << 10;
 
@@ -153,7 +153,7 @@ final class PortLoop {
       return dueNanos - System.nanoTime();
     }
 
-    void noteProgress(int bytes) {
+    public void noteProgress(int bytes) {
       bytesSinceRestart += bytes;
       if (bytesSinceRestart >= STEP_BYTES && deadlines.remove(this)) {
         bytesSinceRestart = 0;
@@ -162,7 +162,7 @@ final class PortLoop {
       }
     }
 
-    void cancel() {
+    public void cancel() {
       deadlines.remove(this);
     }
   }
