@@ -285,6 +285,7 @@ public sealed interface ParticipantMessage extends Message {
 
   /// Tells the leader that a range is watched, so that it closes timestamps early (rule W8).
   ///
+  /// @param range empty if only a snapshot read waits (rule K28)
   /// @param at a timestamp to close soon, or zero
   record CloseWanted(ShardId shard, KeyRange range, Timestamp at) implements ParticipantMessage {}
 

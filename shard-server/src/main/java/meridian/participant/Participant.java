@@ -247,7 +247,9 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
       case ParticipantMessage.PinLeader m -> {}
       case ParticipantMessage.ChangesRequest m -> {} // Handled by ChangeRequestHandler.
       case ParticipantMessage.CloseWanted m -> {
-        if (leadership.voter().isPresent()) {
+        if (leadership.voter().isPresent() && m.range().isEmpty()) {
+          reads.closings().add(m.at());
+        } else if (leadership.voter().isPresent()) {
           watchCloser.on(m, !from.equals(group.self()), clock, now);
         }
       }

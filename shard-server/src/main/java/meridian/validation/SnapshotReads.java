@@ -48,6 +48,9 @@ public final class SnapshotReads {
       return true;
     }
 
+    /// Called when a read begins to wait for its timestamp to be closed.
+    default void requestClosing(Timestamp at, Effects out) {}
+
     /// Reports the pages of a reply.
     default void served(List<Reading.Page> pages) {}
   }
@@ -94,6 +97,9 @@ public final class SnapshotReads {
       refuse(request, from, "too many reads are waiting here", out);
     } else {
       waiting.add(new Waiting(request, from, now.monotonicMicros()));
+      if (!isClosed(request)) {
+        host.requestClosing(request.at(), out);
+      }
     }
   }
 

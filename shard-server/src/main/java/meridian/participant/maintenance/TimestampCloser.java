@@ -53,7 +53,7 @@ public final class TimestampCloser {
       collector.confirmExpiry(leading, clock, out);
       closeTimestampIfDue(leading, clock, now, out);
     }
-    closeForWatches(leading, clock, now, out);
+    closeRequested(leading, clock, now, out);
   }
 
   /// Logs a `ClosedTimestamp` if one is due.
@@ -66,11 +66,15 @@ public final class TimestampCloser {
         .ifPresent(limit -> leading.append(new Command.ClosedTimestamp(limit), out));
   }
 
-  private void closeForWatches(Voter leading, Timestamp clock, Now now, Effects out) {
-    Optional<Timestamp> due = watchCloser.takeDue(clock, leading.claims().closing(), now);
-    if (due.isPresent() && group.mayPropose() && !leadership.isInDoubt()) {
+  private void closeRequested(Voter leading, Timestamp clock, Now now, Effects out) {
+    Timestamp logged = leading.claims().closing();
+    Timestamp due =
+        Timestamp.max(
+            watchCloser.takeDue(clock, logged, now).orElse(logged),
+            reads.closings().takeDue(clock).orElse(logged));
+    if (due.isAfter(logged) && group.mayPropose() && !leadership.isInDoubt()) {
       collector.confirmExpiry(leading, clock, out); // Lost snapshots expire first (rule N14).
-      group.announceWhenChosen(leading.append(new Command.ClosedTimestamp(due.get()), out));
+      group.announceWhenChosen(leading.append(new Command.ClosedTimestamp(due), out));
     }
   }
 }

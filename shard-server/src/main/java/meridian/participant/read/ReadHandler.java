@@ -149,6 +149,8 @@ public final class ReadHandler {
   /// The latest start time of any strict read under a clock bound, or the latest ceiling.
   private Timestamp beginMax = Timestamp.ZERO;
 
+  private final RequestedClosings closings = new RequestedClosings();
+
   /// Whether a waiting read may have become unblocked.
   private boolean dirty;
 
@@ -164,7 +166,11 @@ public final class ReadHandler {
             shardState,
             settings.waitersMax(),
             settings.budgets(),
-            new SnapshotReadHost(group, shardState));
+            new SnapshotReadHost(group, shardState, closings));
+  }
+
+  public RequestedClosings closings() {
+    return closings;
   }
 
   public SnapshotReads snapshots() {

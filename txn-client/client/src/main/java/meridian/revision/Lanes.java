@@ -24,6 +24,8 @@ import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
 import meridian.txn.Entry;
 import meridian.txn.Session;
+import java.util.Collections;
+import java.util.Comparator;
 import meridian.txn.TxnEnd;
 
 /// The lanes that a connection owns during one epoch of the cluster.
@@ -71,6 +73,10 @@ final class Lanes {
       return floor;
     }
 
+    private Timestamp firstAfter(Timestamp present) {
+      return lane.roundUp(Timestamp.max(present, floor).next());
+    }
+
     /// Returns the lane once its commit has ended. One that may still commit keeps it forever.
     void release(TxnEnd end) {
       busy--;
@@ -87,7 +93,7 @@ final class Lanes {
   }
 
   private static final class Block {
-    final ArrayDeque<Ticket> free = new ArrayDeque<>();
+    final List<Ticket> free = new ArrayList<>();
     Timestamp end;
 
     /// Whether a commit has used the block since it was last claimed. Otherwise it is not renewed.
@@ -97,6 +103,15 @@ final class Lanes {
 
     Block(Timestamp end) {
       this.end = end;
+    }
+
+    /// Takes the lane that offers the earliest timestamp. Otherwise, quick successions of commits
+    /// would drive the mark ahead of the clocks, by up to half a millisecond each.
+    Ticket takeEarliest(Timestamp present) {
+      Ticket ticket = Collections.min(free, Comparator.comparing(one -> one.firstAfter(present)));
+      free.remove(ticket);
+      ticket.lane = Lane.of(ticket.number, end);
+      return ticket;
     }
   }
 
@@ -140,8 +155,7 @@ final class Lanes {
       Block block = found.get();
       block.isUsed = true;
       isEnding |= !block.hasLostLane && block.end.isBefore(present.plusMillis(RENEWAL_MILLIS));
-      Ticket ticket = block.free.remove();
-      ticket.lane = Lane.of(ticket.number, block.end);
+      Ticket ticket = block.takeEarliest(present);
       busy++;
       waiting.remove().accept(ok(ticket));
     }
@@ -229,7 +243,7 @@ final class Lanes {
     }
     var block = new Block(claim.end());
     for (int i = 0; i < BLOCK_LANES; i++) {
-      block.free.add(new Ticket(block, claim.block() * BLOCK_LANES + i, claim.start()));
+      block.free.add(new Ticket(block, i * BLOCKS + claim.block(), claim.start()));
     }
     owned.put(claim.block(), block);
   }
