@@ -35,6 +35,10 @@ import meridian.txn.ClientMessage.Resolve;
 import meridian.txn.ClientMessage.RestoreMetadata;
 import meridian.txn.ClientMessage.ShardRead;
 import meridian.txn.ClientMessage.Welcome;
+import meridian.model.TxnId;
+import meridian.model.Write;
+import meridian.model.Isolation;
+import meridian.model.Lane;
 import meridian.txn.Crossing;
 
 /// Encodes and decodes the messages of `client.proto`.
@@ -194,17 +198,18 @@ public final class ClientCodec {
   }
 
   private static Commit commit(WireReader in) throws BadMessage {
+    long id = in.number(1);
+    TxnId txn = in.message(2, ModelCodec::txnId);
+    List<ShardRead> reads = in.list(3, ClientCodec::shardRead);
+    List<Write> writes = WriteBlockCodec.writes(in, 4);
+    Timestamp after = ModelCodec.ts(in, 5);
+    long timeoutMicros = in.number(6);
+    Isolation isolation = ModelCodec.isolation(in, 7);
+    Timestamp snapshot = ModelCodec.ts(in, 8);
+    Optional<Lane> lane = ModelCodec.lane(in, 9);
+    Optional<Long> epochId = in.has(15) ? Optional.of(in.fixed(15)) : Optional.empty();
     return new Commit(
-        in.number(1),
-        in.message(2, ModelCodec::txnId),
-        in.list(3, ClientCodec::shardRead),
-        WriteBlockCodec.writes(in, 4),
-        ModelCodec.ts(in, 5),
-        in.number(6),
-        ModelCodec.isolation(in, 7),
-        ModelCodec.ts(in, 8),
-        in.has(15) ? Optional.of(in.fixed(15)) : Optional.empty(),
-        ModelCodec.lane(in, 9));
+        id, txn, reads, writes, after, timeoutMicros, isolation, snapshot, epochId, lane);
   }
 
   private static void shardRead(WireWriter out, ShardRead read) {
