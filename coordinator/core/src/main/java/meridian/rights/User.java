@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -106,6 +107,12 @@ public record User(
         || keys.overlaps(KeyRange.prefix(EtcdSpace.KEYS))
         || (right == Right.WRITE && keys.contains(EtcdSpace.CLOSED))) {
       return false;
+    }
+    if (right == Right.WRITE && keys.overlaps(KeyRange.prefix(EtcdLeaseRows.ATTACHED))) {
+      // The end of a lease deletes the keys that these rows name.
+      return keys.isPoint()
+          && keys.start().size() >= EtcdLeaseRows.ATTACHED.size() + Long.BYTES
+          && may(right, KeyRange.point(EtcdLeaseRows.attachedKey(keys.start())));
     }
     boolean isForReaders =
         right == Right.READ

@@ -28,7 +28,9 @@ import meridian.entry.Ballot;
 import meridian.entry.Decision;
 import meridian.entry.Electorate;
 import meridian.model.AbortReason;
+import meridian.model.Isolation;
 import meridian.model.KeyRange;
+import meridian.model.Lane;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.Outcome;
@@ -243,6 +245,38 @@ class CommitTest {
     fixture.sent.clear();
     fixture.commit(put("b"));
     assertTrue(!fixture.part(LOW).ts().isBefore(fixture.clock()));
+  }
+
+  @Test
+  void theProposedTimestampIsInTheCommitsLane() {
+    Lane lane = Lane.of(7, fixture.clock().plusMillis(5_000));
+    commitIn(lane);
+    TxnPart part = fixture.part(LOW);
+    assertEquals(Optional.of(lane), part.lane());
+    assertEquals(lane.roundUp(part.ts()), part.ts());
+  }
+
+  @Test
+  void aCommitBeyondTheEndOfItsLaneIsRefused() {
+    commitIn(Lane.of(7, fixture.clock().minusMillis(1)));
+    assertEquals(List.of(), fixture.take(ParticipantMessage.PrepareTxn.class));
+    assertEquals(1, fixture.take(ClientMessage.Refused.class).size());
+  }
+
+  private void commitIn(Lane lane) {
+    fixture.from(
+        CLIENT,
+        new ClientMessage.Commit(
+            1,
+            fixture.txn(),
+            List.of(),
+            List.of(put("a")),
+            Timestamp.ZERO,
+            1_000_000,
+            Isolation.STRICT_SERIALIZABLE,
+            Timestamp.ZERO,
+            Optional.empty(),
+            Optional.of(lane)));
   }
 
   // ---- C5: resends

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 import meridian.model.ChangeFeed;
 import meridian.model.Complaint;
+import meridian.model.EtcdLeaseRows;
+import meridian.model.EtcdSpace;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -65,6 +67,44 @@ class RightsCheckerTest {
     return RightsChecker.refusal(
             user, new ClientMessage.Commit(1, TXN, reads, writes, Timestamp.ZERO, 1))
         .map(Complaint::message);
+  }
+
+  @Test
+  void theUsersOfEtcdsKeysShareOnlyTheBookkeepingThatTheyNeed() {
+    Key own = EtcdSpace.stored(new byte[] {'a'});
+    Key other = EtcdSpace.stored(new byte[] {'b'});
+    Key ownRow = EtcdLeaseRows.attached(1, own);
+    List<Key> keys =
+        List.of(
+            EtcdSpace.MARK,
+            EtcdSpace.COMPACTION,
+            EtcdSpace.CLOSED,
+            EtcdLeaseRows.state(1),
+            ownRow,
+            EtcdLeaseRows.attached(1, other),
+            EtcdLeaseRows.ATTACHED,
+            other);
+    User reader = new User("r", "hash", false, new TreeSet<>(List.of(new Grant(Right.READ, own))));
+    User writer = new User("w", "hash", false, new TreeSet<>(List.of(new Grant(Right.WRITE, own))));
+    assertEquals(List.of(), readable(ADA, keys));
+    assertEquals(List.of(), writable(ADA, keys));
+    assertEquals(keys.subList(0, 3), readable(reader, keys));
+    assertEquals(List.of(EtcdSpace.MARK), writable(reader, keys));
+    assertEquals(keys.subList(0, 7), readable(writer, keys));
+    assertEquals(
+        List.of(EtcdSpace.MARK, EtcdSpace.COMPACTION, EtcdLeaseRows.state(1), ownRow),
+        writable(writer, keys));
+    assertTrue(reading(writer, KeyRange.prefix(EtcdSpace.ROOT)).isPresent());
+  }
+
+  private static List<Key> readable(User user, List<Key> keys) {
+    return keys.stream().filter(key -> reading(user, KeyRange.point(key)).isEmpty()).toList();
+  }
+
+  private static List<Key> writable(User user, List<Key> keys) {
+    return keys.stream()
+        .filter(key -> committing(user, List.of(), List.of(new Write.Delete(key))).isEmpty())
+        .toList();
   }
 
   private static Write put(String key) {

@@ -1,6 +1,5 @@
 package meridian.participant.maintenance;
 
-import java.util.Optional;
 import meridian.entry.Command;
 import meridian.model.Timestamp;
 import meridian.node.Effects;

@@ -1,20 +1,21 @@
 package meridian.participant.read;
 
 import java.util.Optional;
+import meridian.commit.ParticipantMessage;
 import meridian.entry.Ballot;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
 import meridian.participant.group.Group;
 import meridian.participant.group.RebuiltShardReadGuard;
 import meridian.state.ShardState;
-import meridian.model.Timestamp;
-import meridian.model.NodeId;
-import meridian.model.KeyRange;
-import meridian.node.Effects;
-import meridian.commit.ParticipantMessage;
 import meridian.validation.SnapshotReads;
 
 /// Connects snapshot reads to a Multi-Paxos group.
 
-record SnapshotReadHost(Group group, ShardState shardState, RequestedClosings closings) implements SnapshotReads.Host {
+record SnapshotReadHost(Group group, ShardState shardState, RequestedClosings closings)
+    implements SnapshotReads.Host {
   @Override
   public Optional<Ballot> leaderElsewhere() {
     return group.leading().isEmpty() ? Optional.of(group.promised()) : Optional.empty();

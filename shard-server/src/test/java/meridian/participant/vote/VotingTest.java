@@ -22,6 +22,7 @@ import meridian.entry.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lane;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -227,6 +228,21 @@ class VotingTest {
     TxnId elsewhere = fixture.txn();
     fixture.prepare(fixture.part(elsewhere, List.of(), put("b", "2")));
     assertTrue(fixture.ts(elsewhere).isBefore(far), "another key is not held up");
+  }
+
+  @Test
+  void aPushedVoteStaysInItsLaneOrIsRefused() {
+    TxnId first = fixture.txn();
+    fixture.prepared(first, List.of(), put("a", "1"), put("b", "1"));
+    Timestamp far = fixture.clock().plusMillis(60_000);
+    fixture.commit(first, far);
+    TxnId second = fixture.txn();
+    Lane lane = Lane.of(7, far.plusMillis(1));
+    fixture.prepare(fixture.part(second, List.of(), put("a", "2")).in(lane));
+    assertEquals(lane.roundUp(far.next()), fixture.ts(second));
+    TxnId late = fixture.txn();
+    fixture.prepare(fixture.part(late, List.of(), put("b", "2")).in(Lane.of(8, far)));
+    assertEquals(Optional.of(Voter.LANE_ENDED), fixture.refusal(late));
   }
 
   /// K1: a read that found no value must also be ordered before a later write of that key.

@@ -6,6 +6,8 @@ import static meridian.txn.AsyncSteps.then;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -24,8 +26,6 @@ import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
 import meridian.txn.Entry;
 import meridian.txn.Session;
-import java.util.Collections;
-import java.util.Comparator;
 import meridian.txn.TxnEnd;
 
 /// The lanes that a connection owns during one epoch of the cluster.

@@ -4,11 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import meridian.model.ClusterEpoch;
+import meridian.model.Isolation;
+import meridian.model.Lane;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.AccessChanged;
 import meridian.txn.ClientMessage.ChangeAccess;
@@ -35,10 +39,6 @@ import meridian.txn.ClientMessage.Resolve;
 import meridian.txn.ClientMessage.RestoreMetadata;
 import meridian.txn.ClientMessage.ShardRead;
 import meridian.txn.ClientMessage.Welcome;
-import meridian.model.TxnId;
-import meridian.model.Write;
-import meridian.model.Isolation;
-import meridian.model.Lane;
 import meridian.txn.Crossing;
 
 /// Encodes and decodes the messages of `client.proto`.

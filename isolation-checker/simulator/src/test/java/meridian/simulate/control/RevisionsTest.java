@@ -1,0 +1,430 @@
+package meridian.simulate.control;
+
+import static meridian.simulate.control.SimOperator.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import meridian.client.Database;
+import meridian.client.RetriableException;
+import meridian.client.UnknownOutcomeException;
+import meridian.control.ClusterRecovery;
+import meridian.directory.Automation;
+import meridian.model.EtcdSpace;
+import meridian.model.Key;
+import meridian.model.Lane;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.revision.AtRevision;
+import meridian.revision.RevisionUnavailable;
+import meridian.shard.Tuning;
+import meridian.simulate.kernel.Observer;
+import meridian.simulate.kernel.Trace;
+import meridian.txn.CallbackResult;
+import meridian.txn.CausalContext;
+import meridian.txn.ClientMessage;
+import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The revisions of etcd's key space, through three gateways (rules K20 to K28). The keys `A` and
+/// `Z` and the mark lie in three shards.
+@Tag("slow")
+class RevisionsTest {
+  private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N2 = new NodeId(2);
+  private static final NodeId N3 = new NodeId(3);
+  private static final Key A = key("a");
+  private static final Key Z = key("z");
+  private static final Value ONE = Value.number(1);
+
+  private final ControlCluster cluster =
+      new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
+  private final SimOperator operator = new SimOperator(cluster, 60 * SECONDS);
+  private final ScriptedClient first = new ScriptedClient(cluster, N1);
+  private final ScriptedClient second = new ScriptedClient(cluster, N2);
+  private final ScriptedClient third = new ScriptedClient(cluster, N3, 2);
+  private final List<ClientMessage.Request> sent = new ArrayList<>();
+
+  private static Key key(String name) {
+    return EtcdSpace.stored(Key.utf8(name).toByteArray());
+  }
+
+  @BeforeEach
+  void start() {
+    operator.awaitSetup();
+    operator.change("no automation", map -> map.with(Automation.NONE));
+    operator.finishUpgrade();
+    operator.stopClients();
+    for (Key at : List.of(key("m"), EtcdSpace.LANES)) {
+      operator.repeat(
+          "a split",
+          server ->
+              server.changeMap(
+                  "a split",
+                  map -> server.admin().splitPlanner(map).split(map.shardMap().owner(at).id(), at)),
+          map -> map.shardMap().owner(at).range().start().equals(at));
+    }
+    operator.pause(SECONDS);
+    cluster
+        .world()
+        .observe(
+            new Observer() {
+              @Override
+              public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
+                if (message instanceof ClientMessage.Request request) {
+                  sent.add(request);
+                }
+              }
+            });
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void gatewaysShareNoRevision() {
+    List<ScriptedClient> gateways = List.of(first, second, third);
+    gateways.forEach(gateway -> put(gateway, A));
+    publishFuture();
+    List<Long> revisions = new ArrayList<>();
+    for (int i = 0; i < gateways.size(); i++) {
+      startPuts(gateways.get(i), "gateway " + i, 16, revisions);
+    }
+    awaitDistinct(revisions, 48);
+  }
+
+  @Test
+  void theCommitsOfALaneRise() {
+    put(first, A);
+    publishFuture();
+    List<Long> revisions = new ArrayList<>();
+    startPuts(first, "b", 100, revisions);
+    awaitDistinct(revisions, 100);
+    assertTrue(revisions.stream().map(RevisionsTest::laneOf).distinct().count() < 100);
+  }
+
+  @Test
+  void aLaneIsNotReusedAfterAnUnknownOutcome() {
+    put(first, A);
+    sent.clear();
+    first.dropOutcomes(true);
+    assertInstanceOf(
+        UnknownOutcomeException.class,
+        failure(first, db -> put(db.withTimeout(Duration.ofMillis(100)), A)));
+    first.dropOutcomes(false);
+    long lost = laneOf(EtcdSpace.revision(lanesSent().getFirst().last()));
+    List<Long> revisions = new ArrayList<>();
+    startPuts(first, "b", 16, revisions);
+    awaitDistinct(revisions, 16);
+    assertTrue(revisions.stream().noneMatch(revision -> laneOf(revision) == lost));
+  }
+
+  @Test
+  void aClaimStartsAboveThePreviousOne() {
+    long old = put(first, A);
+    Timestamp end = lanesSent().getLast().last();
+    long meanwhile = put(second, Z);
+    assertTrue(blockOf(meanwhile) != blockOf(old), "a running claim is left alone");
+    operator.pause(21 * SECONDS);
+    long next = put(third, A);
+    assertEquals(blockOf(old), blockOf(next));
+    assertTrue(next > EtcdSpace.revision(end));
+    assertTrue(blockOf(put(first, A)) != blockOf(next), "the old owner claims another block");
+  }
+
+  @Test
+  void aStagedCommitKeepsItsLane() {
+    long small = put(third, A);
+    sent.clear();
+    long large =
+        third.call(
+            operator,
+            db ->
+                db.revisions()
+                    .write(
+                        tx -> {
+                          "abcdwxyz".chars().forEach(c -> tx.put(key(Character.toString(c)), ONE));
+                          return true;
+                        })
+                    .revision());
+    assertTrue(
+        sent.stream()
+            .anyMatch(
+                request ->
+                    request instanceof ClientMessage.Commit commit
+                        && commit.isStaged()
+                        && commit.lane().isPresent()));
+    assertEquals(blockOf(small), blockOf(large));
+    assertEquals(Optional.of(EtcdSpace.timestamp(large)), versionOf(second, Z).value());
+  }
+
+  @Test
+  void laterRequestsFollowAWriteThatWasPushedIntoTheFuture() {
+    put(first, A);
+    put(second, Z);
+    Timestamp future = writeUnpublished(A);
+    long pushed = put(first, A);
+    assertTrue(pushed > EtcdSpace.revision(future));
+    assertTrue(put(second, Z) > pushed);
+    assertEquals(Optional.of(EtcdSpace.timestamp(pushed)), versionOf(third, A).value());
+  }
+
+  @Test
+  void aRequestWithoutWritesShowsNothingAboveTheMark() {
+    put(first, Z);
+    writeUnpublished(A);
+    AtRevision<Optional<Value>> answer =
+        first.call(operator, db -> db.revisions().write(tx -> tx.get(A)));
+    assertFalse(answer.hasWritten());
+    assertEquals(Optional.empty(), answer.value());
+    assertEquals(Optional.empty(), versionOf(second, A).value());
+  }
+
+  @Test
+  void aRequestThatWritesOnlyOnTheSnapshotPublishesWhatHasStoppedIt() {
+    put(first, Z);
+    Timestamp future = writeUnpublished(A);
+    AtRevision<Boolean> answer =
+        first.call(
+            operator, db -> db.revisions().write(tx -> tx.compareAndSet(A, Optional.empty(), ONE)));
+    assertEquals(List.of(false, false), List.of(answer.value(), answer.hasWritten()));
+    assertTrue(answer.revision() >= EtcdSpace.revision(future));
+  }
+
+  @Test
+  void aPutCostsTwoReadsAndTwoCommitsAndAQuietReadWritesNothing() {
+    put(first, A);
+    operator.pause(SECONDS);
+    sent.clear();
+    put(first, A);
+    assertEquals(
+        List.of(2L, 2L),
+        List.of(count(ClientMessage.Read.class), count(ClientMessage.Commit.class)));
+    sent.clear();
+    versionOf(first, A);
+    assertEquals(
+        List.of(2L, 0L),
+        List.of(count(ClientMessage.Read.class), count(ClientMessage.Commit.class)));
+  }
+
+  @Test
+  void concurrentPutsShareTheirRounds() {
+    List<Long> revisions = new ArrayList<>();
+    startPuts(first, "a", 64, revisions);
+    awaitDistinct(revisions, 64);
+    sent.clear();
+    startPuts(first, "b", 64, revisions);
+    awaitDistinct(revisions, 128);
+    assertTrue(count(ClientMessage.Read.class) <= 2, () -> count(ClientMessage.Read.class) + "");
+    assertTrue(count(ClientMessage.Commit.class) <= 64 + 4);
+  }
+
+  @Test
+  void aReadAfterAWriteDoesNotWaitForThePeriodicClosing() {
+    for (ScriptedClient reader : List.of(first, second, third)) {
+      versionOf(reader, A);
+      put(first, A);
+      long micros =
+          reader.call(
+              operator,
+              db -> {
+                put(db, A);
+                long began = cluster.world().nowMicros();
+                db.revisions().read(true, tx -> tx.get(A));
+                return cluster.world().nowMicros() - began;
+              });
+      assertTrue(micros < 9_000, micros + " microseconds, at 2,000 for each round trip");
+    }
+  }
+
+  @Test
+  void anIdleMarkIsRaisedBeforeItsSnapshotEnds() {
+    long written = put(first, A);
+    operator.pause(31 * SECONDS);
+    long recent = first.call(operator, db -> db.revisions().recent());
+    assertTrue(recent > EtcdSpace.revision(EtcdSpace.timestamp(written).plusMillis(30_000)));
+  }
+
+  @Test
+  void onlyRevisionsBetweenTheCompactionAndTheMarkAreRead() {
+    long old = put(first, A);
+    long kept = put(first, Z);
+    assertEquals(Optional.empty(), readAt(old, Z));
+    first.call(
+        operator,
+        db ->
+            db.revisions()
+                .write(
+                    tx ->
+                        tx.compareAndSet(
+                            EtcdSpace.COMPACTION, Optional.empty(), Value.number(kept))));
+    assertEquals(Optional.of(ONE), readAt(kept, Z));
+    assertTrue(refusalAt(kept - 1).isCompacted());
+    assertFalse(refusalAt(Long.MAX_VALUE).isCompacted());
+  }
+
+  @Test
+  void noGatewayServesDuringAnImport() {
+    put(first, A);
+    second.call(
+        operator,
+        db -> {
+          db.withReservedKeys().put(EtcdSpace.CLOSED, Value.EMPTY);
+          return db.withReservedKeys().delete(EtcdSpace.MARK);
+        });
+    assertInstanceOf(RetriableException.class, failure(first, db -> put(db, A)));
+    second.call(operator, db -> db.withReservedKeys().delete(EtcdSpace.CLOSED));
+    put(first, A);
+  }
+
+  @Test
+  void aRecoverySkipsTheLostRevisionsAndCompacts() {
+    long kept = put(third, A);
+    cluster.world().machine(N3).crash();
+    operator.pause(3 * SECONDS);
+    put(first, A);
+    publishFuture();
+    long lost = put(first, A);
+    List.of(N1, N2).forEach(cluster::remove);
+    // The survivor's clock has not yet reached the lost revision when the recovery ends.
+    cluster.world().machine(N3).boot();
+    var consent = new ClusterRecovery.Consent(List.of(N1, N2), true, false);
+    operator.await(
+        "the recovery",
+        () ->
+            operator
+                .retryUntilDone(
+                    "a step", server -> RecoveryEpisode.on(server).step(consent, _ -> List.of()))
+                .isEmpty());
+    long recovered = third.call(operator, db -> EtcdSpace.revision(db.now()));
+    AtRevision<Optional<Timestamp>> found = versionOf(third, A);
+    assertEquals(Optional.of(EtcdSpace.timestamp(kept)), found.value());
+    long compaction = third.call(operator, db -> db.revisions().compaction());
+    assertTrue(compaction > lost && compaction <= found.revision());
+    assertTrue(
+        EtcdSpace.timestamp(compaction).isAfter(EtcdSpace.timestamp(recovered).plusMillis(2_000)));
+    assertTrue(put(third, A) > compaction);
+  }
+
+  private static long laneOf(long revision) {
+    return revision % Lane.COUNT;
+  }
+
+  private static long blockOf(long revision) {
+    return revision % 256;
+  }
+
+  private List<Lane> lanesSent() {
+    return sent.stream()
+        .filter(ClientMessage.Commit.class::isInstance)
+        .flatMap(request -> ((ClientMessage.Commit) request).lane().stream())
+        .toList();
+  }
+
+  private long count(Class<?> kind) {
+    return sent.stream().filter(kind::isInstance).count();
+  }
+
+  /// Puts the mark ahead of the clocks, so that the next commits all have the same lower bound.
+  private void publishFuture() {
+    first.call(
+        operator, db -> db.revisions().publish(EtcdSpace.revision(db.now().plusMillis(1_500))));
+  }
+
+  /// Commits a key ahead of the clocks, like a gateway that crashes before it has published that.
+  private Timestamp writeUnpublished(Key key) {
+    return third.call(
+        operator,
+        db -> {
+          Database session = db.newSession().withReservedKeys();
+          session.epoch();
+          session.saw(db.now().plusMillis(1_500));
+          return session.put(key, ONE);
+        });
+  }
+
+  private long put(ScriptedClient gateway, Key key) {
+    return gateway.call(operator, db -> put(db, key));
+  }
+
+  private static long put(Database db, Key key) {
+    return db.newSession()
+        .revisions()
+        .write(
+            tx -> {
+              Optional<Value> previous = tx.get(key);
+              tx.put(key, ONE);
+              return previous;
+            })
+        .revision();
+  }
+
+  private AtRevision<Optional<Timestamp>> versionOf(ScriptedClient gateway, Key key) {
+    return gateway.call(
+        operator,
+        db -> db.revisions().read(true, tx -> tx.getEntry(key).flatMap(row -> row.version())));
+  }
+
+  private Optional<Value> readAt(long revision, Key key) {
+    return second.call(operator, db -> db.revisions().readAt(revision, tx -> tx.get(key)).value());
+  }
+
+  private RevisionUnavailable refusalAt(long revision) {
+    return second.call(
+        operator,
+        db ->
+            assertThrows(
+                RevisionUnavailable.class, () -> db.revisions().readAt(revision, tx -> tx.get(A))));
+  }
+
+  private Throwable failure(ScriptedClient gateway, Function<Database, Long> call) {
+    return assertThrows(CompletionException.class, () -> gateway.call(operator, call)).getCause();
+  }
+
+  /// Starts blind puts of different keys at once, each in a session of its own.
+  private void startPuts(ScriptedClient gateway, String prefix, int count, List<Long> revisions) {
+    var _ =
+        gateway.start(
+            db -> {
+              for (int i = 0; i < count; i++) {
+                Key key = key(prefix + i);
+                db.revisions()
+                    .start(
+                        session ->
+                            session.<Boolean>write(
+                                new CausalContext(),
+                                TxnOptions.within(5 * SECONDS),
+                                (attempt, then) -> {
+                                  attempt.put(key, ONE);
+                                  then.accept(new CallbackResult.Ok<>(true));
+                                },
+                                result ->
+                                    revisions.add(
+                                        ((CallbackResult.Ok<AtRevision<Boolean>>) result)
+                                            .value()
+                                            .revision())));
+              }
+              return true;
+            });
+  }
+
+  private void awaitDistinct(List<Long> revisions, int count) {
+    operator.await("the puts", () -> revisions.size() == count);
+    assertEquals(count, revisions.stream().distinct().count());
+  }
+}
