@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "gateway",
     description = {
-      "Serves the PostgreSQL protocol, and the key-value API over HTTP and gRPC.",
+      "Serves the PostgreSQL protocol, the key-value API over HTTP and gRPC, and etcd's v3 API.",
       "",
       "A gateway stores nothing and has no rights of its own: callers log in as users of the cluster. Without certificates it listens on loopback only. SIGTERM stops it."
     },
@@ -45,6 +45,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian gateway --connect 127.0.0.1:7101 --http 127.0.0.1:6101",
+      "  meridian gateway --connect 127.0.0.1:7101 --etcd 127.0.0.1:2379",
       "  meridian gateway --connect db1:7101 --postgres 0.0.0.0:5432 --tls certs/gw1"
     })
 public final class GatewayCommand implements Callable<Integer> {

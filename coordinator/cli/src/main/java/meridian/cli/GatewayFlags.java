@@ -35,6 +35,19 @@ final class GatewayFlags {
   private List<String> origins = List.of();
 
   @Option(
+      names = "--etcd",
+      paramLabel = "HOST:PORT",
+      description = "Serve etcd's v3 API here, over gRPC and JSON (default: off).")
+  private Optional<String> etcd = Optional.empty();
+
+  @Option(
+      names = "--etcd-advertise",
+      paramLabel = "URL",
+      description =
+          "The URL of this gateway in etcd's member list (default: that of --etcd, with the host's name for 0.0.0.0).")
+  private Optional<String> etcdAdvertised = Optional.empty();
+
+  @Option(
       names = "--slow-statement",
       paramLabel = "TIME",
       converter = DurationConverter.class,
@@ -56,6 +69,8 @@ final class GatewayFlags {
     postgres.ifPresent(text -> flags.put(GatewayConfig.POSTGRES, text));
     connections.ifPresent(text -> flags.put(GatewayConfig.CONNECTIONS, text));
     http.ifPresent(text -> flags.put(GatewayConfig.HTTP, text));
+    etcd.ifPresent(text -> flags.put(GatewayConfig.ETCD, text));
+    etcdAdvertised.ifPresent(text -> flags.put(GatewayConfig.ETCD_ADVERTISE, text));
     if (!origins.isEmpty()) {
       flags.put(GatewayConfig.ORIGINS, String.join(",", origins));
     }

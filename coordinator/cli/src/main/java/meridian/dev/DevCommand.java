@@ -88,6 +88,7 @@ public final class DevCommand implements Callable<Integer> {
       List.of("--postgres-port", "--http-port", "--http-origin");
   private static final List<String> NON_FEDERATION_OPTIONS =
       List.of(
+          "--etcd-port",
           "--nodes",
           "--replicas",
           "--electorate",
@@ -172,7 +173,7 @@ public final class DevCommand implements Callable<Integer> {
       if (options.isFederation()) {
         return runFederation(script);
       }
-      DevPlan plan = options.plan(script);
+      DevPlan plan = options.plan(script, gatewayOptions.splits());
       try (DevLifecycle stay = newLifecycle(plan.data());
           var gateways = new DevGateways()) {
         gatewayOptions.check(plan.cluster().nodes().size());

@@ -3,8 +3,11 @@ package meridian.dev;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.config.BadConfig;
 import meridian.config.GatewayConfig;
+import meridian.model.EtcdSpace;
+import meridian.model.Key;
 import meridian.net.HostPort;
 import picocli.CommandLine.Option;
 
@@ -23,6 +26,13 @@ final class DevGatewayOptions {
       description =
           "The first HTTP and gRPC port, the others follow (default: 6101, or any if that is taken).")
   Optional<Integer> httpPort = Optional.empty();
+
+  @Option(
+      names = "--etcd-port",
+      paramLabel = "N",
+      description =
+          "The first port for etcd's v3 API, the others follow. A new cluster also splits those keys into four shards (default: off).")
+  Optional<Integer> etcdPort = Optional.empty();
 
   @Option(
       names = "--http-origin",
@@ -46,8 +56,20 @@ final class DevGatewayOptions {
     return !disabled && (!isScript || isConfigured());
   }
 
+  /// The boundaries that spread typical etcd keys, and those of Kubernetes, over several shards.
+  List<Key> splits() {
+    return etcdPort.isEmpty()
+        ? List.of()
+        : Stream.of("/registry/m", "a", "n")
+            .map(key -> EtcdSpace.stored(Key.utf8(key).unsafeBytes()))
+            .toList();
+  }
+
   private boolean isConfigured() {
-    return postgresPort.isPresent() || httpPort.isPresent() || !origins.isEmpty();
+    return postgresPort.isPresent()
+        || httpPort.isPresent()
+        || etcdPort.isPresent()
+        || !origins.isEmpty();
   }
 
   void check(int nodes) throws BadConfig {
@@ -59,6 +81,7 @@ final class DevGatewayOptions {
     int last = HostPort.PORT_MAX + 1 - nodes;
     postgresPort.ifPresent(port -> DevOptions.within("--postgres-port", port, 1, last, complaints));
     httpPort.ifPresent(port -> DevOptions.within("--http-port", port, 1, last, complaints));
+    etcdPort.ifPresent(port -> DevOptions.within("--etcd-port", port, 1, last, complaints));
     origins.forEach(
         origin ->
             GatewayConfig.complaintAboutOrigin(origin)

@@ -34,6 +34,7 @@ final class DevGateways implements AutoCloseable {
   private final List<Gateway> gateways = new ArrayList<>();
   private final List<Integer> postgresPorts = new ArrayList<>();
   private final List<Integer> httpPorts = new ArrayList<>();
+  private final List<Integer> etcdPorts = new ArrayList<>();
   private Optional<Vertx> vertx = Optional.empty();
   private TlsFiles tls = TlsFiles.NONE;
   private boolean isReadCommitted;
@@ -80,6 +81,10 @@ final class DevGateways implements AutoCloseable {
             options.httpPort,
             HTTP_PORT,
             offset));
+    if (options.etcdPort.isPresent()) {
+      var address = new HostPort(HOST, options.etcdPort.get() + offset);
+      etcdPorts.add(gateway.listenForEtcd(vertx.orElseThrow(), address).port());
+    }
   }
 
   /// Listens and returns the port. A default port that is in use falls back to any free port; one
@@ -116,14 +121,24 @@ final class DevGateways implements AutoCloseable {
             : "    for applications that do not retry transactions, start with --read-committed%n"
                 .formatted();
     return "  PostgreSQL: psql %s%s%n%s  HTTP, gRPC: curl %s%s:%d/v1/scan -d '{}'%s%n"
-        .formatted(
-            psql,
-            others(postgresPorts),
-            advice,
-            curl,
-            HOST,
-            httpPorts.getFirst(),
-            others(httpPorts));
+            .formatted(
+                psql,
+                others(postgresPorts),
+                advice,
+                curl,
+                HOST,
+                httpPorts.getFirst(),
+                others(httpPorts))
+        + etcdLine();
+  }
+
+  private String etcdLine() {
+    if (etcdPorts.isEmpty()) {
+      return "";
+    }
+    String security = tls.ca().map(ca -> "--cacert " + ca + " --user root ").orElse("");
+    return "  etcd:       etcdctl %s--endpoints %s:%d get --prefix ''%s%n"
+        .formatted(security, HOST, etcdPorts.getFirst(), others(etcdPorts));
   }
 
   private static String others(List<Integer> ports) {

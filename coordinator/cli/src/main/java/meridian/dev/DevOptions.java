@@ -15,6 +15,7 @@ import meridian.federation.config.FederationKeys;
 import meridian.federation.config.FederationSection;
 import meridian.federation.membership.Configuration;
 import meridian.latency.LatencyPlan;
+import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.FreePorts;
@@ -261,6 +262,11 @@ final class DevOptions {
   /// @throws BadConfig listing all errors, before anything is written
   /// @throws IOException if the temporary directory cannot be created
   DevPlan plan(boolean anyPort) throws BadConfig, IOException {
+    return plan(anyPort, List.of());
+  }
+
+  /// @param moreSplits further boundaries of a new cluster's shards, above the usual ones
+  DevPlan plan(boolean anyPort, List<Key> moreSplits) throws BadConfig, IOException {
     List<String> complaints = new ArrayList<>();
     checkEphemeral(complaints);
     if (!procedures.isEmpty()) {
@@ -274,7 +280,7 @@ final class DevOptions {
     ClusterFile cluster =
         known.isPresent()
             ? existingCluster(known.get(), complaints)
-            : newCluster(anyPort, complaints);
+            : newCluster(anyPort, moreSplits, complaints);
     if (ledger) {
       cluster = cluster.withLedger();
     }
@@ -327,7 +333,7 @@ final class DevOptions {
         : cluster;
   }
 
-  private ClusterFile newCluster(boolean anyPort, List<String> complaints) {
+  private ClusterFile newCluster(boolean anyPort, List<Key> moreSplits, List<String> complaints) {
     List<String> names = regions.isEmpty() ? DEFAULT_REGIONS : regions;
     if (names.stream().distinct().count() < names.size()) {
       complaints.add("--regions: " + names + " has a duplicate; use --nodes for more nodes");
@@ -351,7 +357,7 @@ final class DevOptions {
             new Cluster.Member(new NodeId(members.size() + 1), new RegionId(name), HOST, 0));
       }
     }
-    ClusterFile cluster = ClusterFile.create("dev", members, parts, copies);
+    ClusterFile cluster = ClusterFile.create("dev", members, parts, moreSplits, copies);
     if (port.isPresent()) {
       return at(cluster, checkedPort(count, complaints));
     }

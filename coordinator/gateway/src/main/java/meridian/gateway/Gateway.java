@@ -19,6 +19,9 @@ import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.NetworkConnector;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.GatewayActivity;
+import meridian.gateway.etcd.EtcdServer;
+import meridian.gateway.etcd.port.EtcdPort;
+import meridian.gateway.http.PortLimits;
 import meridian.gateway.kv.KeyValueServer;
 import meridian.gateway.pg.PgLimits;
 import meridian.gateway.pg.PgServer;
@@ -29,7 +32,7 @@ import meridian.server.telemetry.ProcessMetrics;
 import meridian.server.telemetry.Scrape;
 import meridian.tls.Certificates;
 
-/// The PostgreSQL and HTTP ports of one gateway, with the logins and limits that they share.
+/// The PostgreSQL, HTTP and etcd ports of one gateway, with the logins and limits that they share.
 public final class Gateway implements AutoCloseable {
   private final CallerConnectionPool callers;
   private final HeapWatchdog heap;
@@ -39,6 +42,7 @@ public final class Gateway implements AutoCloseable {
   private final Optional<Certificates> certificates;
   private Optional<PgServer> postgres = Optional.empty();
   private Optional<KeyValueServer> http = Optional.empty();
+  private Optional<EtcdServer> etcd = Optional.empty();
   private Optional<HealthPort> health = Optional.empty();
   private volatile boolean isDraining;
 
@@ -98,6 +102,15 @@ public final class Gateway implements AutoCloseable {
     return new HostPort(address.host(), http.orElseThrow().port());
   }
 
+  /// @return the address with the port that was bound
+  public HostPort listenForEtcd(Vertx vertx, HostPort address) throws IOException {
+    var options =
+        new EtcdPort.Options(
+            address, certificates, budget, PortLimits.DEFAULT, link::whyCutOff, this::whyNotReady);
+    etcd = Optional.of(new EtcdServer(vertx, options, config.etcdAdvertised(), callers));
+    return etcd.orElseThrow().address();
+  }
+
   /// Serves probes and metrics. Call it once the other ports listen.
   ///
   /// @return the address with the port that was bound
@@ -125,6 +138,7 @@ public final class Gateway implements AutoCloseable {
             end -> scrape.add(MetricCatalog.CERTIFICATE_EXPIRY, end.getEpochSecond(), "own"));
     link.activity().addTo(scrape);
     http.ifPresent(server -> server.addTo(scrape));
+    etcd.ifPresent(server -> server.addTo(scrape));
   }
 
   /// Fails the readiness probe from now on, but keeps serving.
@@ -137,14 +151,18 @@ public final class Gateway implements AutoCloseable {
     announceShutdown();
     Thread calls =
         Thread.ofPlatform().daemon().start(() -> http.ifPresent(server -> server.drain(timeout)));
+    Thread etcdCalls =
+        Thread.ofPlatform().daemon().start(() -> etcd.ifPresent(server -> server.drain(timeout)));
     postgres.ifPresent(server -> server.drain(timeout));
     calls.join(timeout);
+    etcdCalls.join(timeout);
   }
 
   @Override
   public void close() {
     postgres.ifPresent(PgServer::close);
     http.ifPresent(KeyValueServer::close);
+    etcd.ifPresent(EtcdServer::close);
     health.ifPresent(HealthPort::close);
     link.close();
     heap.close();

@@ -49,7 +49,9 @@ public final class GatewayProcess {
   /// @return the exit code
   public int run(GatewayConfig.Standalone config, PrintWriter out)
       throws IOException, BadConfig, InterruptedException {
-    Vertx vertx = NodeServer.vertx(config.ports().http().isPresent() ? HTTP_LOOPS : 1);
+    Vertx vertx =
+        NodeServer.vertx(
+            config.ports().http().or(config.ports()::etcd).isPresent() ? HTTP_LOOPS : 1);
     try (var gateway =
         new Gateway(config.ports(), config.cluster(), config.region(), this::restart)) {
       String ports = listen(gateway, vertx, config.ports(), config.healthToken());
@@ -81,6 +83,9 @@ public final class GatewayProcess {
     }
     if (config.http().isPresent()) {
       ports.add(gateway.listenForHttp(vertx, config.http().get()) + " (HTTP, gRPC)");
+    }
+    if (config.etcd().isPresent()) {
+      ports.add(gateway.listenForEtcd(vertx, config.etcd().get()) + " (etcd)");
     }
     if (config.health().isPresent()) {
       ports.add(gateway.listenForHealth(vertx, config.health().get(), token) + " (health)");

@@ -68,6 +68,8 @@ class SqlActivityTest {
         new GatewayConfig(
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             TlsFiles.NONE,
             List.of(),
             10,

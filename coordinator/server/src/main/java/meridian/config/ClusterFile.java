@@ -350,7 +350,15 @@ public record ClusterFile(
   /// Describes a new cluster whose shard boundaries suit typical keys.
   public static ClusterFile create(
       String name, List<Cluster.Member> nodes, int shards, int replicas) {
-    return create(name, nodes, InitialPlacement.spread(shards), replicas);
+    return create(name, nodes, shards, List.of(), replicas);
+  }
+
+  /// @param moreSplits boundaries above those of the `shards`, each of which adds a shard
+  public static ClusterFile create(
+      String name, List<Cluster.Member> nodes, int shards, List<Key> moreSplits, int replicas) {
+    List<Key> splits = new ArrayList<>(InitialPlacement.spread(shards));
+    splits.addAll(moreSplits);
+    return create(name, nodes, splits, replicas);
   }
 
   /// Describes a new cluster with explicit boundaries: the start key of each shard except the

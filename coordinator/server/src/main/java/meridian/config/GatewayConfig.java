@@ -16,6 +16,7 @@ import meridian.tls.TlsFiles;
 
 /// The ports of a gateway.
 ///
+/// @param etcdAdvertised the URL at which clients reach `etcd`, if not its address
 /// @param tls the gateway's certificate, which it presents to callers and to the cluster
 /// @param origins the web origins that may call the HTTP port
 /// @param connections the limit of PostgreSQL connections
@@ -25,6 +26,8 @@ import meridian.tls.TlsFiles;
 public record GatewayConfig(
     Optional<HostPort> postgres,
     Optional<HostPort> http,
+    Optional<HostPort> etcd,
+    Optional<String> etcdAdvertised,
     TlsFiles tls,
     List<String> origins,
     int connections,
@@ -39,6 +42,8 @@ public record GatewayConfig(
   public static final String SHUTDOWN_DELAY = "shutdown-delay";
   public static final String POSTGRES = "postgres";
   public static final String HTTP = "http";
+  public static final String ETCD = "etcd";
+  public static final String ETCD_ADVERTISE = "etcd-advertise";
   public static final String ORIGINS = "http-origin";
   public static final String CONNECTIONS = "postgres-connections";
   public static final String CHILD_TLS = "gateway-tls";
@@ -49,6 +54,8 @@ public record GatewayConfig(
       List.of(
           POSTGRES,
           HTTP,
+          ETCD,
+          ETCD_ADVERTISE,
           ORIGINS,
           CONNECTIONS,
           CHILD_TLS,
@@ -61,6 +68,8 @@ public record GatewayConfig(
       List.of(
           POSTGRES,
           HTTP,
+          ETCD,
+          ETCD_ADVERTISE,
           ORIGINS,
           CONNECTIONS,
           TlsConfig.FILES,
@@ -84,6 +93,8 @@ public record GatewayConfig(
     return new GatewayConfig(
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         tls,
         origins,
         CONNECTIONS_DEFAULT,
@@ -94,7 +105,16 @@ public record GatewayConfig(
 
   public GatewayConfig withReadCommitted(boolean readCommitted) {
     return new GatewayConfig(
-        postgres, http, tls, origins, connections, health, slowStatementMicros, readCommitted);
+        postgres,
+        http,
+        etcd,
+        etcdAdvertised,
+        tls,
+        origins,
+        connections,
+        health,
+        slowStatementMicros,
+        readCommitted);
   }
 
   /// A gateway that a node runs as its child process.
@@ -152,11 +172,12 @@ public record GatewayConfig(
     new ListenAddresses(top)
         .add(POSTGRES, ports.postgres)
         .add(HTTP, ports.http)
+        .add(ETCD, ports.etcd)
         .add(HEALTH, ports.health);
-    if (!top.has(POSTGRES) && !top.has(HTTP)) {
+    if (!top.has(POSTGRES) && !top.has(HTTP) && !top.has(ETCD)) {
       top.addError(
           POSTGRES,
-          "a gateway requires a port: specify --postgres HOST:PORT, --http HOST:PORT, or both");
+          "a gateway requires a port: specify --postgres HOST:PORT, --http HOST:PORT or --etcd HOST:PORT");
     }
     top.rejectUnknownKeys();
     if (!complaints.isEmpty()) {
@@ -190,12 +211,27 @@ public record GatewayConfig(
     return new GatewayConfig(
         address(top, POSTGRES, mayBeRemote, tlsKey),
         address(top, HTTP, mayBeRemote, tlsKey),
+        address(top, ETCD, mayBeRemote, tlsKey),
+        advertisedUrl(top, top.joined(tlsKey).isBlank() ? "http" : "https"),
         files(top, tlsKey),
         origins,
         (int) top.number(CONNECTIONS, CONNECTIONS_DEFAULT, 1, CONNECTIONS_MAX),
         top.address(healthKey),
         top.micros(SLOW_STATEMENT, SLOW_MICROS_DEFAULT),
         top.flag(READ_COMMITTED, false));
+  }
+
+  private static Optional<String> advertisedUrl(ConfigSection top, String scheme) {
+    Optional<String> url =
+        Optional.of(top.text(ETCD_ADVERTISE, "")).filter(text -> !text.isEmpty());
+    if (url.isPresent() && !top.has(ETCD)) {
+      top.addError(ETCD_ADVERTISE, "there is no port to advertise: specify etcd too");
+    } else if (url.isPresent()
+        && !url.get().matches("https?://([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}")) {
+      top.addError(
+          ETCD_ADVERTISE, "expected %s://HOST:PORT, not '%s'".formatted(scheme, url.get()));
+    }
+    return url;
   }
 
   public static Optional<String> complaintAboutOrigin(String origin) {
@@ -226,7 +262,7 @@ public record GatewayConfig(
   }
 
   private boolean isEnabled() {
-    return postgres.isPresent() || http.isPresent();
+    return postgres.isPresent() || http.isPresent() || etcd.isPresent();
   }
 
   /// Reads the gateway's certificates. When a node runs a gateway as a child process, only the

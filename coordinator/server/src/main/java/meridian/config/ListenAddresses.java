@@ -23,6 +23,7 @@ final class ListenAddresses {
   ListenAddresses add(Optional<GatewayConfig> gateway) {
     return add(GatewayConfig.POSTGRES, gateway.flatMap(GatewayConfig::postgres))
         .add(GatewayConfig.HTTP, gateway.flatMap(GatewayConfig::http))
+        .add(GatewayConfig.ETCD, gateway.flatMap(GatewayConfig::etcd))
         .add(GatewayConfig.CHILD_HEALTH, gateway.flatMap(GatewayConfig::health));
   }
 

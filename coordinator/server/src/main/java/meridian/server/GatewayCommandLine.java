@@ -57,6 +57,8 @@ public final class GatewayCommandLine {
     GatewayConfig ports = child.ports();
     ports.postgres().ifPresent(address -> command.add("--postgres=" + address));
     ports.http().ifPresent(address -> command.add("--http=" + address));
+    ports.etcd().ifPresent(address -> command.add("--etcd=" + address));
+    ports.etcdAdvertised().ifPresent(url -> command.add("--etcd-advertise=" + url));
     ports.origins().forEach(origin -> command.add("--http-origin=" + origin));
     command.add("--postgres-connections=" + ports.connections());
     ports.health().ifPresent(address -> command.add("--health=" + address));

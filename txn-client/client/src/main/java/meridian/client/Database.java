@@ -309,6 +309,18 @@ public final class Database implements AutoCloseable {
         done -> driver.runInSession(session -> session.changeAccess(name, changes, micros, done)));
   }
 
+  /// Internal: throws [PermanentException] unless the user may read, or write, all of some
+  /// non-empty ranges. It has no effect on them.
+  public void requireAccess(List<KeyRange> ranges, boolean isWrite) {
+    long micros = micros(options.timeout());
+    for (int from = 0; from < ranges.size(); from += Limits.PAGE_ROWS_MAX) {
+      var part = ranges.subList(from, Math.min(ranges.size(), from + Limits.PAGE_ROWS_MAX));
+      driver.<Boolean>await(
+          false,
+          done -> driver.runInSession(session -> session.askAccess(part, isWrite, micros, done)));
+    }
+  }
+
   /// Returns an object for backing up and restoring the cluster's users, settings and procedures as
   /// rows.
   public Metadata metadata() {

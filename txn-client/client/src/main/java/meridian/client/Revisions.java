@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.revision.AtRevision;
@@ -76,6 +77,23 @@ public final class Revisions {
   public <T> AtRevision<T> write(Function<Transaction, T> work) {
     return new Call<T>(work)
         .run(true, (session, call) -> session.write(memory, options, call, call::end));
+  }
+
+  /// Like [#read], without a thread. The body runs with the connection locked.
+  ///
+  /// @param done called like a callback of [#start], with what returns the result or throws
+  public <T> void startRead(
+      boolean isLinearizable, Body<T> body, Consumer<Supplier<AtRevision<T>>> done) {
+    start(session -> session.read(memory, options, isLinearizable, body, deferred(done)));
+  }
+
+  /// Like [#write], in the manner of [#startRead].
+  public <T> void startWrite(Body<T> body, Consumer<Supplier<AtRevision<T>>> done) {
+    start(session -> session.write(memory, options, body, deferred(done)));
+  }
+
+  private static <T> Consumer<CallbackResult<T>> deferred(Consumer<Supplier<T>> done) {
+    return result -> done.accept(() -> BlockingSession.value(result));
   }
 
   /// Starts operations for which no thread waits. Their callbacks run on any thread, with the

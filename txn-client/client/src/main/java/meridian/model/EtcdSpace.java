@@ -19,6 +19,9 @@ public final class EtcdSpace {
   /// The prefix of the rows that assign [Lane]s to connections (rule K22).
   public static final Key LANES = key("lane/");
 
+  /// The prefix of the expiring rows that list the gateways.
+  public static final Key MEMBERS = key("member/");
+
   /// The row whose *version* is the mark (rule K23). Its value is empty.
   public static final Key MARK = key("mark");
 

@@ -1,6 +1,7 @@
 package meridian.net;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Optional;
 
 /// A host and port to listen on or connect to. This class parses and formats all such addresses.
@@ -98,6 +99,15 @@ public record HostPort(String host, int port) {
   /// Returns the host as written in a URL or an HTTP authority, with brackets for IPv6.
   public String urlHost() {
     return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
+  }
+
+  /// Returns this address with the machine's name in place of a host that means any address.
+  public HostPort withHostName() {
+    try {
+      return isAnyAddress() ? new HostPort(InetAddress.getLocalHost().getHostName(), port) : this;
+    } catch (UnknownHostException unnamed) {
+      return this;
+    }
   }
 
   @Override

@@ -314,6 +314,23 @@ public final class Session {
                 done));
   }
 
+  /// Fails unless the user may read, or write, some ranges. A coordinator checks that before it
+  /// locates them.
+  public void askAccess(
+      List<KeyRange> ranges,
+      boolean isWrite,
+      long timeoutMicros,
+      Consumer<CallbackResult<Boolean>> done) {
+    new DirectoryRequester(this, requests)
+        .ask(
+            id -> new ClientMessage.Locate(id, ranges, isWrite),
+            timeoutMicros,
+            new DirectoryRequester.ReplyCallbacks<>(
+                reply -> Optional.of(true).filter(_ -> reply instanceof ClientMessage.Located),
+                _ -> {},
+                done));
+  }
+
   /// Returns access to the stored procedures. To call one, fetch it and execute its program.
   public StoredProcedures procedures() {
     return procedures;

@@ -1,8 +1,6 @@
 package meridian.gateway.activity;
 
 import java.lang.System.Logger.Level;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -47,13 +45,7 @@ public final class GatewayActivity {
 
   /// Names the gateway after its PostgreSQL port.
   public void listensOn(HostPort address) {
-    String host = address.host();
-    try {
-      host = address.isAnyAddress() ? InetAddress.getLocalHost().getHostName() : host;
-    } catch (UnknownHostException unnamed) {
-      // The name is only a label.
-    }
-    name = new HostPort(host, address.port()).toString();
+    name = address.withHostName().toString();
   }
 
   /// Sets how the cancel requests that other gateways forward find their connection.

@@ -31,6 +31,12 @@ public final class TestServer implements AutoCloseable {
 
   /// @param settings further keys of the server's configuration
   public TestServer(Path folder, Map<String, String> settings) throws IOException, BadConfig {
+    this(folder, settings, "{count: 2}");
+  }
+
+  /// @param shards that section of the cluster file
+  public TestServer(Path folder, Map<String, String> settings, String shards)
+      throws IOException, BadConfig {
     Path cluster =
         Files.writeString(
             folder.resolve("cluster.yaml"),
@@ -38,8 +44,9 @@ public final class TestServer implements AutoCloseable {
     cluster: shop
     nodes:
       - {id: 1, region: oregon, host: 127.0.0.1, port: 1}
-    shards: {count: 2}
-    """);
+    shards: %s
+    """
+                .formatted(shards));
     var flags = new HashMap<>(settings);
     flags.put("cluster", cluster.toString());
     flags.put("node", "1");

@@ -328,13 +328,19 @@ public final class MetricCatalog {
           "meridian_gateway_call_seconds",
           Metric.Type.HISTOGRAM,
           "call,outcome",
-          "On a gateway: duration of key-value calls");
+          "On a gateway: duration of key-value and etcd calls");
   public static final Metric GATEWAY_WAITING =
       add(
           "meridian_gateway_waiting_calls",
           Metric.Type.GAUGE,
           "",
           "On a gateway: open watches, observers and lock calls");
+  public static final Metric GATEWAY_ETCD_STREAMS =
+      add(
+          "meridian_gateway_etcd_streams",
+          Metric.Type.GAUGE,
+          "",
+          "On a gateway: open streams and waiting calls of etcd's API");
   public static final Metric FEDERATION_HEIGHT =
       add(
           "meridian_federation_height",

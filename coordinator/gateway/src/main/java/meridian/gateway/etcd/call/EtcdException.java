@@ -6,6 +6,7 @@ import meridian.client.MeridianException;
 import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
 import meridian.model.ErrorReason;
+import meridian.revision.RevisionUnavailable;
 import meridian.txn.InvalidRequest;
 
 /// A failure as an etcd client will see it. Where etcd has an error for the case, use [EtcdError].
@@ -25,6 +26,8 @@ public final class EtcdException extends RuntimeException {
   public static EtcdException of(Throwable failure) {
     return switch (failure) {
       case EtcdException known -> known;
+      case RevisionUnavailable missing ->
+          (missing.isCompacted() ? EtcdError.COMPACTED : EtcdError.FUTURE_REVISION).exception();
       case UnknownOutcomeException _ -> EtcdError.TIMED_OUT.exception();
       case MeridianException known -> of(known.errorReason(), known);
       case InvalidRequest refused -> of(refused.reason(), refused);

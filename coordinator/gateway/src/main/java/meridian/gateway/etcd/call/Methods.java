@@ -5,6 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import meridian.model.Invariant;
 
 /// The handlers of a gateway, by the names that the `.proto` files give their methods, such as
@@ -15,8 +17,21 @@ public final class Methods {
     Message requestType();
   }
 
+  /// Answers some requests of a method without a thread, exactly as its handler would.
+  @FunctionalInterface
+  public interface Shortcut<Q> {
+    /// Starts a request, or returns false. It must not block, and may throw.
+    ///
+    /// @param done called on any thread, with what returns the response or throws
+    boolean tryStart(Q request, Call call, Consumer<Supplier<Message>> done);
+  }
+
   /// @param waits whether a call may last indefinitely
-  public record Unary(Message requestType, boolean waits, BiFunction<Message, Call, Message> run)
+  public record Unary(
+      Message requestType,
+      boolean waits,
+      BiFunction<Message, Call, Message> run,
+      Shortcut<Message> shortcut)
       implements Handler {}
 
   public record Stream(
@@ -29,13 +44,18 @@ public final class Methods {
   /// as a transaction.
   public <Q extends Message> void unary(
       String name, Q requestType, BiFunction<Q, Call, Message> handler) {
-    add(name, new Unary(requestType, false, (request, call) -> handler.apply(cast(request), call)));
+    unary(name, requestType, handler, (_, _, _) -> false);
+  }
+
+  public <Q extends Message> void unary(
+      String name, Q requestType, BiFunction<Q, Call, Message> handler, Shortcut<Q> shortcut) {
+    add(name, new Unary(requestType, false, cast(handler), cast(shortcut)));
   }
 
   /// Like [#unary], for a handler that may block until its call [has ended][Call#hasEnded].
   public <Q extends Message> void waiting(
       String name, Q requestType, BiFunction<Q, Call, Message> handler) {
-    add(name, new Unary(requestType, true, (request, call) -> handler.apply(cast(request), call)));
+    add(name, new Unary(requestType, true, cast(handler), (_, _, _) -> false));
   }
 
   /// Registers a method with a stream of responses, and one request or a stream of them.

@@ -1,0 +1,110 @@
+package meridian.gateway.etcd;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.gateway.access.CallerConnectionPool;
+import meridian.gateway.access.LoginFailure;
+import meridian.gateway.etcd.call.Methods;
+import meridian.gateway.etcd.cluster.ClusterService;
+import meridian.gateway.etcd.cluster.History;
+import meridian.gateway.etcd.cluster.Members;
+import meridian.gateway.etcd.port.EtcdPort;
+import meridian.gateway.etcd.port.Logins;
+import meridian.net.HostPort;
+import meridian.server.telemetry.Scrape;
+
+/// A gateway's port for etcd's API, with its services and their periodic work.
+public final class EtcdServer implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger("meridian.gateway");
+  private static final Duration RETRY_PERIOD = Duration.ofSeconds(1);
+
+  private final Members members = new Members();
+  private final EtcdServices services = new EtcdServices();
+  private final Logins logins;
+  private final EtcdPort port;
+  private final HostPort address;
+  private final Thread upkeep;
+
+  /// Starts to listen.
+  ///
+  /// @param advertised the URL at which clients reach the port, if not its address
+  /// @throws IOException if the address cannot be bound
+  public EtcdServer(
+      Vertx vertx,
+      EtcdPort.Options options,
+      Optional<String> advertised,
+      CallerConnectionPool callers)
+      throws IOException {
+    var methods = new Methods();
+    services.register(methods);
+    new ClusterService(members).register(methods);
+    logins = new Logins(callers);
+    port = new EtcdPort(vertx, options, methods, logins);
+    try {
+      address = new HostPort(options.listen().host(), port.listen());
+    } catch (IOException failure) {
+      services.close();
+      throw failure;
+    }
+    String scheme = options.certificates().isPresent() ? "https://" : "http://";
+    members.advertise(advertised.orElseGet(() -> scheme + address.withHostName()));
+    port.setMember(members.ownId());
+    upkeep = Thread.ofVirtual().name("meridian-etcd-upkeep").start(this::keepUp);
+  }
+
+  /// The address with the port that was bound.
+  public HostPort address() {
+    return address;
+  }
+
+  private void keepUp() {
+    boolean hasWarned = false;
+    try {
+      while (true) {
+        boolean isListed = attempt(members::renew).orElse(false);
+        if (isListed && !attempt(History::retain).orElse(true) && !hasWarned) {
+          hasWarned = true;
+          LOG.log(
+              Level.WARNING,
+              "no caller may keep the history of etcd's keys, so old revisions may end before they are compacted: allow one with `meridian admin user allow NAME --admin-of 0xff657463642f6b2f`");
+        }
+        Thread.sleep(isListed ? Members.RENEWAL_PERIOD : RETRY_PERIOD);
+      }
+    } catch (InterruptedException closed) {
+      // The gateway stops.
+    }
+  }
+
+  /// Returns whether some caller has the rights for the work; empty if the cluster has failed it.
+  private Optional<Boolean> attempt(Consumer<Database> work) {
+    try {
+      return Optional.of(logins.borrow(work));
+    } catch (MeridianException | LoginFailure failure) {
+      LOG.log(Level.DEBUG, "the upkeep of etcd's API will be repeated", failure);
+      return Optional.empty();
+    }
+  }
+
+  public void addTo(Scrape scrape) {
+    port.addTo(scrape);
+  }
+
+  /// Stops listening, ends the streams, and waits for other calls.
+  public void drain(Duration timeout) {
+    upkeep.interrupt();
+    port.drain(timeout);
+  }
+
+  @Override
+  public void close() {
+    upkeep.interrupt();
+    port.close();
+    services.close();
+  }
+}

@@ -1,0 +1,81 @@
+package meridian.gateway.etcd.cluster;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.meridian.etcd.Member;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import meridian.client.Database;
+import meridian.model.EtcdSpace;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.txn.Entry;
+
+/// The gateways that serve etcd's API. Each renews a row of its own, which expires soon after it
+/// stops. Thread-safe.
+public final class Members {
+  public static final Duration RENEWAL_PERIOD = Duration.ofSeconds(5);
+
+  private static final Duration LIFETIME = RENEWAL_PERIOD.multipliedBy(4);
+  private static final int LISTED_MAX = 1_000;
+
+  private volatile Member own = Member.getDefaultInstance();
+  private volatile List<Member> known = List.of();
+
+  /// Names this gateway after the URL at which clients reach it. Its id survives restarts.
+  public void advertise(String url) {
+    long hash =
+        UUID.nameUUIDFromBytes(url.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
+    own =
+        Member.newBuilder()
+            .setID(hash & Long.MAX_VALUE)
+            .setName(url.substring(url.indexOf("//") + 2))
+            .addPeerURLs(url)
+            .addClientURLs(url)
+            .build();
+  }
+
+  public long ownId() {
+    return own.getID();
+  }
+
+  public void renew(Database database) {
+    database
+        .withReservedKeys()
+        .put(row(Long.toHexString(ownId())), Value.wrap(own.toByteArray()), LIFETIME);
+    refresh(database);
+  }
+
+  void refresh(Database database) {
+    List<Member> found = new ArrayList<>();
+    for (Entry row : database.scan(KeyRange.prefix(EtcdSpace.MEMBERS)).limit(LISTED_MAX).list()) {
+      try {
+        found.add(Member.parseFrom(row.value().unsafeBytes()));
+      } catch (InvalidProtocolBufferException foreign) {
+        // No gateway has written this row.
+      }
+    }
+    known = found;
+  }
+
+  /// Returns this gateway, and the others as of the last refresh.
+  List<Member> list() {
+    List<Member> all = new ArrayList<>(known);
+    all.removeIf(member -> member.getID() == ownId());
+    all.add(own);
+    all.sort(Comparator.comparingLong(Member::getID));
+    return all;
+  }
+
+  private static Key row(String name) {
+    byte[] prefix = EtcdSpace.MEMBERS.unsafeBytes();
+    byte[] suffix = name.getBytes(StandardCharsets.US_ASCII);
+    return Key.wrap(
+        ByteBuffer.allocate(prefix.length + suffix.length).put(prefix).put(suffix).array());
+  }
+}

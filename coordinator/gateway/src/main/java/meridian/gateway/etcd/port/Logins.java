@@ -1,0 +1,154 @@
+package meridian.gateway.etcd.port;
+
+import dev.meridian.etcd.AuthStatusRequest;
+import dev.meridian.etcd.AuthStatusResponse;
+import dev.meridian.etcd.AuthenticateRequest;
+import dev.meridian.etcd.AuthenticateResponse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.gateway.access.CallerConnectionPool;
+import meridian.gateway.access.CallerConnectionPool.Lease;
+import meridian.gateway.access.CallerCredentials;
+import meridian.gateway.access.LoginFailure;
+import meridian.gateway.etcd.call.Call;
+import meridian.gateway.etcd.call.Connections;
+import meridian.gateway.etcd.call.EtcdError;
+import meridian.gateway.etcd.call.Methods;
+import meridian.model.AccessChange;
+import meridian.model.ErrorReason;
+import meridian.model.EtcdSpace;
+import meridian.model.RefusalDetail;
+
+/// Logs callers in to the cluster, and serves etcd's `Auth` service. Thread-safe.
+public final class Logins implements Connections {
+  private static final int LENDERS_MAX = 16;
+
+  private final CallerConnectionPool pool;
+
+  /// The callers whose connections may be borrowed, by user, the latest last.
+  private final SequencedMap<Optional<String>, Caller> lenders = new LinkedHashMap<>();
+
+  public Logins(CallerConnectionPool pool) {
+    this.pool = pool;
+    remember(new Caller(CallerCredentials.ANONYMOUS, "127.0.0.1"));
+  }
+
+  void register(Methods methods) {
+    methods.unary(
+        "Auth/Authenticate", AuthenticateRequest.getDefaultInstance(), this::authenticate);
+    methods.unary(
+        "Auth/AuthStatus",
+        AuthStatusRequest.getDefaultInstance(),
+        (_, call) -> AuthStatusResponse.newBuilder().setEnabled(hasUsers(callerOf(call))).build());
+  }
+
+  Optional<Lease> leaseIfLoggedIn(Caller caller) {
+    Optional<Lease> lease = pool.leaseIfLoggedIn(caller.credentials(), caller.address());
+    lease.ifPresent(_ -> remember(caller));
+    return lease;
+  }
+
+  /// Blocks if the caller is new.
+  Lease lease(Caller caller) {
+    caller.checkToken();
+    try {
+      Lease lease = pool.lease(caller.credentials(), caller.address());
+      remember(caller);
+      return lease;
+    } catch (LoginFailure failure) {
+      boolean lacksName = isRejection(failure) && caller.credentials().login().isEmpty();
+      throw lacksName ? EtcdError.USER_EMPTY.exception() : failure;
+    }
+  }
+
+  private AuthenticateResponse authenticate(AuthenticateRequest request, Call call) {
+    String name = request.getName();
+    Caller caller = callerOf(call).withPassword(name, request.getPassword());
+    if (name.isEmpty() || name.contains(":") || !isAccepted(caller)) {
+      throw (hasUsers(caller) ? EtcdError.AUTH_FAILED : EtcdError.AUTH_NOT_ENABLED).exception();
+    }
+    return AuthenticateResponse.newBuilder()
+        .setToken(Caller.token(name, request.getPassword()))
+        .build();
+  }
+
+  private boolean isAccepted(Caller caller) {
+    try {
+      pool.login(caller.credentials(), caller.address()).close();
+      return true;
+    } catch (LoginFailure failure) {
+      if (isRejection(failure)) {
+        return false;
+      }
+      throw failure;
+    }
+  }
+
+  private boolean hasUsers(Caller caller) {
+    Caller bare = caller.withoutPassword();
+    if (!isAccepted(bare)) {
+      return true;
+    }
+    // A user's certificate is accepted in either case, but only a cluster with users has rights.
+    try (Lease lease = pool.lease(bare.credentials(), bare.address())) {
+      String user = bare.credentials().user().orElse("");
+      var _ = lease.database().changeAccess(user, List.of(AccessChange.none(EtcdSpace.KEYS)));
+      return true;
+    } catch (MeridianException failure) {
+      if (failure.detail() == RefusalDetail.Plain.NO_USERS) {
+        return false;
+      }
+      throw failure;
+    }
+  }
+
+  private static Caller callerOf(Call call) {
+    return ((PortCall) call).caller();
+  }
+
+  private static boolean isRejection(LoginFailure failure) {
+    return failure.reason() == ErrorReason.UNAUTHENTICATED;
+  }
+
+  @Override
+  public boolean borrow(Consumer<Database> work) {
+    for (Caller lender : lenders()) {
+      try (Lease lease = pool.lease(lender.credentials(), lender.address())) {
+        work.accept(lease.database().newSession());
+        return true;
+      } catch (LoginFailure failure) {
+        if (!isRejection(failure)) {
+          throw failure;
+        }
+        forget(lender);
+      } catch (MeridianException failure) {
+        if (failure.errorReason() == ErrorReason.UNAUTHENTICATED) {
+          forget(lender);
+        } else if (failure.errorReason() != ErrorReason.PERMISSION_DENIED) {
+          throw failure;
+        }
+      }
+    }
+    return false;
+  }
+
+  private synchronized List<Caller> lenders() {
+    return List.copyOf(lenders.sequencedValues().reversed());
+  }
+
+  private synchronized void remember(Caller caller) {
+    lenders.putLast(caller.credentials().user(), caller);
+    if (lenders.size() > LENDERS_MAX) {
+      lenders.pollFirstEntry();
+    }
+  }
+
+  private synchronized void forget(Caller caller) {
+    lenders.remove(caller.credentials().user(), caller);
+  }
+}
