@@ -857,6 +857,11 @@ public final class Database implements AutoCloseable {
     driver.services().startOnce(name, start);
   }
 
+  /// Internal: returns an object that all views and sessions of one connection have in common.
+  public Object connection() {
+    return driver.services();
+  }
+
   /// Internal: returns a view for a background service. The view does not keep a leaked connection
   /// open.
   public Database detached() {

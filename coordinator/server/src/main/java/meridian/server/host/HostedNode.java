@@ -40,6 +40,7 @@ import meridian.runtime.Meters;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
+import meridian.server.etcd.LeaseTasks;
 import meridian.server.monitor.PollingGateways;
 import meridian.server.monitor.SampleHistory;
 import meridian.server.monitor.SqlSchemaCache;
@@ -108,15 +109,22 @@ public final class HostedNode {
     this.telemetry = new Telemetry(config, server, sources, this::shardBytes);
     this.leaseExpiry = new LeaseExpiryTask(this::ledReplicas, server::reaper);
     PeriodicTask expiry = leaseExpiry.chore();
+    var etcdLeases =
+        new LeaseTasks(
+            () -> LeaseExpiryTask.mayHaveEtcdLeases(ledReplicas()),
+            server::reaper,
+            () -> System.nanoTime() / 1_000);
     this.taskRunner =
         sizeScanner.map(
             disk ->
                 new PeriodicTaskRunner(
-                    Stream.concat(
-                            controlPlane.controller(disk, monitored.traffic()).stream(),
-                            Stream.of(
+                    Stream.of(
+                            controlPlane.controller(disk, monitored.traffic()),
+                            etcdLeases.chores(),
+                            List.of(
                                 expiry,
                                 new ProgressRecorder(config.data().orElseThrow(), server).task()))
+                        .flatMap(List::stream)
                         .toList(),
                     controlPlane.tasks()));
     taskRunner.ifPresent(PeriodicTaskRunner::start);

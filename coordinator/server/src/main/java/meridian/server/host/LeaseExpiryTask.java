@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.control.PeriodicTask;
 import meridian.directory.ChangeRefusedException;
+import meridian.model.EtcdLeaseRows;
 
 /// The periodic task that ends expired leases in the shards that a server leads. It does so in
 /// transactions, so that a renewed lease is never ended (rule X7). A lease's row has a TTL, so
@@ -27,6 +28,13 @@ public final class LeaseExpiryTask {
   public LeaseExpiryTask(Supplier<List<NodeView.Replica>> led, Supplier<Database> database) {
     this.led = led;
     this.database = database;
+  }
+
+  /// Whether a server that leads these replicas is in charge of etcd's leases, and may find any.
+  public static boolean mayHaveEtcdLeases(List<NodeView.Replica> led) {
+    return led.stream()
+        .filter(replica -> replica.range().contains(EtcdLeaseRows.CLOCK))
+        .anyMatch(replica -> replica.changes().hasLifetimes());
   }
 
   int leases() {

@@ -1,0 +1,125 @@
+package meridian.server.etcd;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
+import meridian.client.Wanted;
+import meridian.model.EtcdLeaseRows;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.txn.Entry;
+
+/// Ends the leases whose deadlines the lease clock has reached. A pass reads only the part of the
+/// index of deadlines that has become due since the last one (rule EL4).
+final class LeaseReaper {
+  private static final int LEASES_PER_TRANSACTION = 100;
+
+  /// A renewal that was slower than its time to live adds a row behind the last pass.
+  private static final long FULL_PASS_MILLIS = 60_000;
+
+  private static final int FAILED_MAX = 100_000;
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration SINGLE_TIMEOUT = Duration.ofMinutes(10);
+
+  /// The leases that could not be ended. One of them is retried after each pass, so that they do
+  /// not delay the others.
+  private final SequencedSet<Long> failed = new LinkedHashSet<>();
+
+  private long passedClock = -1;
+  private long fullPassClock = -1;
+
+  /// @throws MeridianException if a lease that is due remains
+  void pass(Database db, long clock) {
+    boolean isFull = fullPassClock < 0 || Math.abs(clock - fullPassClock) >= FULL_PASS_MILLIS;
+    KeyRange due = EtcdLeaseRows.dueBetween(isFull ? 0 : passedClock + 1, clock);
+    while (!due.isEmpty()) {
+      List<Entry> rows = db.scan(due, ReadOptions.NEAREST).limit(LEASES_PER_TRANSACTION).list();
+      endAll(
+          db,
+          rows.stream().map(row -> EtcdLeaseRows.id(row.key())).filter(this::isNew).toList(),
+          clock);
+      due =
+          rows.size() < LEASES_PER_TRANSACTION
+              ? KeyRange.NONE
+              : due.intersect(KeyRange.from(rows.getLast().key().next()));
+    }
+    passedClock = clock;
+    fullPassClock = isFull ? clock : fullPassClock;
+    if (!failed.isEmpty()) {
+      long id = failed.getFirst();
+      failed.addLast(id);
+      end(db, List.of(id), clock, SINGLE_TIMEOUT);
+      failed.remove(id);
+    }
+  }
+
+  private boolean isNew(long id) {
+    return !failed.contains(id);
+  }
+
+  /// Ends leases together, or else in halves, in order to find those that cannot be ended.
+  private void endAll(Database db, List<Long> ids, long clock) {
+    if (ids.isEmpty()) {
+      return;
+    }
+    try {
+      end(db, ids, clock, BATCH_TIMEOUT);
+    } catch (MeridianException notNow) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw notNow;
+      } else if (ids.size() > 1) {
+        endAll(db, ids.subList(0, ids.size() / 2), clock);
+        endAll(db, ids.subList(ids.size() / 2, ids.size()), clock);
+      } else if (failed.size() < FAILED_MAX) {
+        failed.add(ids.getFirst());
+      }
+    }
+  }
+
+  /// The transaction reads each deadline again, so a concurrent renewal either saves its lease or
+  /// finds it gone (rule EL2).
+  static void end(Database db, List<Long> ids, long clock, Duration timeout) {
+    // A commit that waits for an unavailable shard would keep all its other keys locked.
+    Database probing = db.withTimeout(PROBE_TIMEOUT);
+    probing.read(ReadOptions.NEAREST, tx -> spanOfKeys(tx, ids)).ifPresent(probing::afterAllCommits);
+    var _ =
+        db.withTimeout(timeout)
+            .revisions()
+            .write(
+                tx -> {
+                  for (LeaseStore.Lease lease : LeaseStore.findAll(tx, ids).values()) {
+                    if (lease.deadline() <= clock) {
+                      LeaseStore.end(tx, lease);
+                    }
+                  }
+                  return true;
+                });
+  }
+
+  private static Optional<KeyRange> spanOfKeys(ReadTransaction tx, List<Long> ids) {
+    List<Wanted> ends = new ArrayList<>();
+    for (long id : ids) {
+      ends.add(new Wanted(EtcdLeaseRows.attachedTo(id), 1, false));
+      ends.add(new Wanted(EtcdLeaseRows.attachedTo(id), 1, true));
+    }
+    tx.readAhead(ends);
+    List<Key> keys =
+        ends.stream()
+            .map(end -> end.reverse() ? tx.scan(end.range()).reverse() : tx.scan(end.range()))
+            .flatMap(scan -> scan.limit(1).stream())
+            .map(row -> EtcdLeaseRows.attachedKey(row.key()))
+            .sorted()
+            .toList();
+    return keys.isEmpty()
+        ? Optional.empty()
+        : Optional.of(KeyRange.of(keys.getFirst(), keys.getLast().next()));
+  }
+}
