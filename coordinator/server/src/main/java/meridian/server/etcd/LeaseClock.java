@@ -9,7 +9,10 @@ final class LeaseClock {
   private static final long LEAD_MICROS_MAX = 1_000 * EtcdLeaseRows.CLOCK_LAG_MILLIS_MAX;
 
   private long countMicros;
+
+  /// Initially so low that the first observation counts no time.
   private long storedMicros = -LEAD_MICROS_MAX;
+
   private long observedMicros;
 
   /// Returns the value that the row may take now.

@@ -187,6 +187,9 @@ final class WatchHub {
     for (WatchStream stream : List.copyOf(streams)) {
       try {
         stream.tick(elapsedMicros);
+        if (!stream.parked.isEmpty() && !stream.isCongested()) {
+          wake(stream); // The events of other subscribers may keep the queue from becoming empty.
+        }
         if (notifies) {
           stream.notifyOfProgress(mark);
         }
