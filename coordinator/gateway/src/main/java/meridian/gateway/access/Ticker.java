@@ -4,12 +4,12 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 
 /// Runs a task periodically on a daemon thread, and continues after it fails.
-final class Ticker implements AutoCloseable {
+public final class Ticker implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("meridian.gateway");
 
   private final Thread thread;
 
-  Ticker(String name, Duration period, Runnable task) {
+  public Ticker(String name, Duration period, Runnable task) {
     thread = Thread.ofPlatform().daemon().name(name).start(() -> run(period, task));
   }
 
