@@ -33,7 +33,7 @@ final class EtcdServices implements AutoCloseable {
 
   @Override
   public void close() {
- ticker.close();
- watches.close();
-}
+    ticker.close();
+    watches.close();
+  }
 }

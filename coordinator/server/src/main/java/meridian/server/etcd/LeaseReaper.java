@@ -89,7 +89,9 @@ final class LeaseReaper {
   static void end(Database db, List<Long> ids, long clock, Duration timeout) {
     // A commit that waits for an unavailable shard would keep all its other keys locked.
     Database probing = db.withTimeout(PROBE_TIMEOUT);
-    probing.read(ReadOptions.NEAREST, tx -> spanOfKeys(tx, ids)).ifPresent(probing::afterAllCommits);
+    probing
+        .read(ReadOptions.NEAREST, tx -> spanOfKeys(tx, ids))
+        .ifPresent(probing::afterAllCommits);
     var _ =
         db.withTimeout(timeout)
             .revisions()

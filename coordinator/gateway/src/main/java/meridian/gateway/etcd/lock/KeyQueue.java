@@ -175,6 +175,9 @@ final class KeyQueue {
   }
 
   private static Compare.Builder compare(ByteString key, Compare.CompareTarget target) {
-    return Compare.newBuilder().setKey(key).setTarget(target).setResult(Compare.CompareResult.EQUAL);
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(target)
+        .setResult(Compare.CompareResult.EQUAL);
   }
 }

@@ -48,7 +48,8 @@ final class LeaderObserver {
       if (out.queuedBytes() > QUEUED_BYTES_MAX) {
         throw EtcdError.TOO_MANY_REQUESTS.exception();
       }
-      out.send(LeaderResponse.newBuilder().setHeader(Headers.at(revision)).setKv(next.get()).build());
+      out.send(
+          LeaderResponse.newBuilder().setHeader(Headers.at(revision)).setKv(next.get()).build());
     }
     leader = next;
   }

@@ -18,8 +18,8 @@ import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Responses;
 
 /// Connects the subscribers of a gateway to shared feeds. A subscriber's whole state is its cursor,
-/// so it can leave a feed at any revision and continue on another (rule EW5). Thread-safe; no method
-/// blocks.
+/// so it can leave a feed at any revision and continue on another (rule EW5). Thread-safe; no
+/// method blocks.
 final class WatchHub {
   @FunctionalInterface
   interface Sources {

@@ -82,7 +82,8 @@ public final class WatchService implements AutoCloseable {
     Revisions revisions = database.revisions();
     long current = revisions.current();
     KeyRange range =
-        KeyRanges.of(request.getKey().isEmpty() ? FIRST_KEY : request.getKey(), request.getRangeEnd());
+        KeyRanges.of(
+            request.getKey().isEmpty() ? FIRST_KEY : request.getKey(), request.getRangeEnd());
     long start = request.getStartRevision();
     if (range.isEmpty()) {
       hub.refuse(stream, "mvcc: watcher range is empty", current);

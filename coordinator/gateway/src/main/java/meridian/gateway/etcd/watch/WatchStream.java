@@ -21,8 +21,8 @@ import meridian.gateway.etcd.call.Responses;
 /// Sends the responses of one call of `Watch`. The hub's lock guards it.
 ///
 /// A client resumes each watch after the revision of a progress response. So that revision must be
-/// at most every subscriber's cursor, or events are lost, and at least every event that was sent, or
-/// events are repeated (rule EW3).
+/// at most every subscriber's cursor, or events are lost, and at least every event that was sent,
+/// or events are repeated (rule EW3).
 final class WatchStream {
   /// The id in a response that concerns all watches, or none.
   static final long NO_ID = -1;
@@ -123,7 +123,8 @@ final class WatchStream {
 
   // --- events ---
 
-  /// Sends a subscriber its part of a feed's commits, with each revision in one response (rule EW1).
+  /// Sends a subscriber its part of a feed's commits, with each revision in one response (rule
+  /// EW1).
   ///
   /// @param through the revision up to which the commits are complete
   /// @return false if it has stopped early; the stream then wakes its parked subscribers later
@@ -223,6 +224,7 @@ final class WatchStream {
 
   private void answerProgressRequests() {
     while (!progressRequests.isEmpty() && behind.isEmpty()) {
+      stopHolding(); // Those that were held back may be behind the next target.
       if (shown > target) {
         // A faster subscriber has passed the target. It must not pass the next one too.
         isHolding = true;
@@ -232,7 +234,6 @@ final class WatchStream {
         send(response(NO_ID, target));
         shown = target;
         progressRequests.removeFirst();
-        stopHolding();
         if (!progressRequests.isEmpty()) {
           aimAt(Math.max(progressRequests.getFirst(), shown));
         }

@@ -106,7 +106,10 @@ class LeaseServiceTest {
         var watch = client.open("Watch/Watch", WatchResponse.getDefaultInstance())) {
       var create = WatchCreateRequest.newBuilder().setKey(bytes("expiring"));
       assertTrue(
-          watch.send(WatchRequest.newBuilder().setCreateRequest(create).build()).take().getCreated());
+          watch
+              .send(WatchRequest.newBuilder().setCreateRequest(create).build())
+              .take()
+              .getCreated());
       long renewedNanos = 0;
       for (int i = 0; i < 10; i++) {
         Thread.sleep(500);

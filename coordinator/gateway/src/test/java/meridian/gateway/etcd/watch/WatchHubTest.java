@@ -46,8 +46,7 @@ class WatchHubTest {
     assertEquals(1, sources.size());
     client.take();
     report(0, 11, commit(11, "a"));
-    assertEquals(
-        LongStream.range(0, 5_000).mapToObj(id -> id + ": [11]").toList(), client.take());
+    assertEquals(LongStream.range(0, 5_000).mapToObj(id -> id + ": [11]").toList(), client.take());
     hub.create(client.stream, PLAIN, new Feed.Scope("other user", range("a"), false), 11, 11, 0);
     assertEquals(2, sources.size());
   }
@@ -330,7 +329,9 @@ class WatchHubTest {
 
   private static Commit large(long revision, int events) {
     return new Commit(
-        revision, Collections.nCopies(events, event(revision, LARGE)), (long) events * LARGE.size());
+        revision,
+        Collections.nCopies(events, event(revision, LARGE)),
+        (long) events * LARGE.size());
   }
 
   private static Event event(long revision, ByteString value) {
