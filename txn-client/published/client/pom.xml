@@ -76,14 +76,17 @@
           <sourceFileExcludes>
             <exclude>meridian/client/ConnectionObservers.java</exclude>
             <exclude>meridian/client/Known.java</exclude>
+            <exclude>meridian/client/Revisions.java</exclude>
             <exclude>meridian/client/SessionHost.java</exclude>
             <exclude>meridian/client/Wanted.java</exclude>
             <exclude>meridian/model/BatchedProgram.java</exclude>
             <exclude>meridian/model/Complaint.java</exclude>
             <exclude>meridian/model/Digest.java</exclude>
+            <exclude>meridian/model/Etcd*.java</exclude>
             <exclude>meridian/model/Hlc.java</exclude>
             <exclude>meridian/model/Invariant.java</exclude>
             <exclude>meridian/model/KeyText.java</exclude>
+            <exclude>meridian/model/Lane.java</exclude>
             <exclude>meridian/model/Message.java</exclude>
             <exclude>meridian/model/Migrations.java</exclude>
             <exclude>meridian/model/Observed.java</exclude>

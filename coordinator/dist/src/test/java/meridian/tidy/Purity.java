@@ -18,6 +18,7 @@ final class Purity {
           "meridian.program",
           "meridian.wire",
           "meridian.txn",
+          "meridian.revision",
           "meridian.node",
           "meridian.identity",
           "meridian.paxos",

@@ -27,6 +27,7 @@ import meridian.simulate.ledger.LedgerChecks;
 import meridian.simulate.network.NetworkSimulation;
 import meridian.simulate.report.SimulationFailed;
 import meridian.simulate.report.Summary;
+import meridian.simulate.workload.etcd.EtcdWorkload;
 import meridian.terminal.DurationConverter;
 import meridian.terminal.FormatConverter;
 import meridian.terminal.StatusLine;
@@ -73,7 +74,7 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "NAME",
       defaultValue = Simulation.Options.ALL,
       description =
-          "list-append, bank, registers, scans, churn, all (these five, the default), bookings, combined, expiry, ledger, locks, mixed, queues, ranges, watch or sql.")
+          "list-append, bank, registers, scans, churn, all (these five, the default), bookings, combined, etcd, expiry, ledger, locks, mixed, queues, ranges, watch or sql.")
   private String workload = Simulation.Options.ALL;
 
   @Option(
@@ -252,8 +253,7 @@ public final class SimulateCommand implements Callable<Integer> {
       return NetworkSimulation.run(number, printer);
     }
     if (isControl) {
-      return ControlSimulation.run(
-          number, workload.equals(LedgerChecks.WORKLOAD), leaderless, printer);
+      return ControlSimulation.run(number, workload, leaderless, printer);
     }
     var options =
         new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm, leaderless);
@@ -347,8 +347,10 @@ public final class SimulateCommand implements Callable<Integer> {
               .formatted(workload, Simulation.workloadNames()));
     }
     for (String other : List.of("--swarm", "--workload", "--nodes", "--reshard", "--electorate")) {
-      boolean addsLedger = other.equals("--workload") && workload.equals(LedgerChecks.WORKLOAD);
-      if (isControl && !addsLedger && spec.commandLine().getParseResult().hasMatchedOption(other)) {
+      boolean isAddition =
+          other.equals("--workload")
+              && List.of(LedgerChecks.WORKLOAD, EtcdWorkload.NAME).contains(workload);
+      if (isControl && !isAddition && spec.commandLine().getParseResult().hasMatchedOption(other)) {
         throw wrong("--control draws its own cluster and workload: omit " + other);
       }
     }

@@ -17,6 +17,7 @@ import meridian.simulate.workload.RangeDeletionWorkload;
 import meridian.simulate.workload.SimWatcher;
 import meridian.simulate.workload.SingleKeyWorkload;
 import meridian.simulate.workload.SqlWorkload;
+import meridian.simulate.workload.etcd.EtcdWorkload;
 
 /// Chooses the kind of run and the workload for each seed of `simulate --swarm`, which makes many
 /// short runs with random subsets of the faults.
@@ -26,8 +27,8 @@ public final class Swarm {
   /// as long as other runs.
   private static final long CONTROL_EVERY = 20;
 
-  /// Seeds that are multiples of this number run a [ControlSimulation] with a ledger.
-  private static final long LEDGER_CONTROL_EVERY = 100;
+  /// Among this many seeds, one [ControlSimulation] has a ledger, and one has etcd's clients.
+  private static final long SPECIAL_CONTROL_EVERY = 100;
 
   /// The special workloads, keyed by the seed modulo `CONTROL_EVERY`.
   private static final Map<Long, String> WORKLOADS =
@@ -37,6 +38,7 @@ public final class Swarm {
           Map.entry(5L, MixedLoad.NAME),
           Map.entry(15L, MixedLoad.NAME),
           Map.entry(3L, ExpiryWorkload.NAME),
+          Map.entry(18L, EtcdWorkload.NAME),
           Map.entry(9L, LockWorkload.NAME),
           Map.entry(7L, SimWatcher.WORKLOAD),
           Map.entry(13L, RangeDeletionWorkload.NAME),
@@ -60,6 +62,13 @@ public final class Swarm {
     return run(seed, Optional.empty(), printer);
   }
 
+  private static String controlWorkload(long seed) {
+    long rest = seed % SPECIAL_CONTROL_EVERY;
+    return rest == 0
+        ? LedgerChecks.WORKLOAD
+        : rest == 3 * CONTROL_EVERY ? EtcdWorkload.NAME : Simulation.Options.ALL;
+  }
+
   /// Runs and checks one seed, optionally with leaderless shards of the given number of replicas.
   public static Summary run(
       long seed, Optional<Integer> replicas, Optional<Consumer<String>> printer) {
@@ -70,8 +79,7 @@ public final class Swarm {
       return Simulation.run(Simulation.Options.swarm(seed, workload, leaderless), printer);
     }
     return seed % CONTROL_EVERY == 0
-        ? ControlSimulation.run(
-            seed / CONTROL_EVERY, seed % LEDGER_CONTROL_EVERY == 0, leaderless, printer)
+        ? ControlSimulation.run(seed / CONTROL_EVERY, controlWorkload(seed), leaderless, printer)
         : Simulation.run(
             Simulation.Options.swarm(seed, Simulation.Options.ALL, leaderless), printer);
   }

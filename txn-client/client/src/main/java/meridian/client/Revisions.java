@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
+import meridian.model.RefusalDetail;
 import meridian.revision.AtRevision;
 import meridian.revision.Body;
 import meridian.revision.RevisionUnavailable;
@@ -173,13 +174,13 @@ public final class Revisions {
         return new CallbackResult.Ok<>(
             work.apply(new Transaction(driver, attempt, Optional.empty())));
       } catch (RuntimeException error) {
-        boolean isGone =
-            error instanceof MeridianException known
-                && known.errorReason() == ErrorReason.SNAPSHOT_TOO_OLD;
+        // The session must recognize a refusal of its snapshot.
         return new CallbackResult.Failed<>(
-            isGone
+            error instanceof PermanentException refused
+                    && (refused.errorReason() == ErrorReason.SNAPSHOT_TOO_OLD
+                        || refused.detail() == RefusalDetail.Plain.FUTURE_TIMESTAMP)
                 ? new InvalidRequest(
-                    ErrorReason.SNAPSHOT_TOO_OLD, String.valueOf(error.getMessage()))
+                    refused.errorReason(), String.valueOf(refused.getMessage()), refused.detail())
                 : error);
       }
     }

@@ -148,6 +148,8 @@ final class Mark {
   private void onRaised(TxnEnd end, int members) {
     if (end instanceof TxnEnd.Committed(var ts)) {
       saw(ts.orElseThrow());
+    } else if (!isOutdated) {
+      current(_ -> {}); // Only a read can tell whether the epoch has ended.
     }
     List<Waiter> waiters = unpublished;
     unpublished = new ArrayList<>();

@@ -6,12 +6,12 @@ import static meridian.txn.AsyncSteps.then;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.EtcdSpace;
 import meridian.model.Timestamp;
 import meridian.revision.RevisionedSession.Space;
 import meridian.txn.Attempt;
-import meridian.txn.AttemptAbortedException;
 import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
 import meridian.txn.InvalidRequest;
@@ -144,11 +144,8 @@ final class RevisionedCall<T> {
   }
 
   private static boolean isGone(Throwable why) {
-    return switch (why) {
-      case InvalidRequest refused -> refused.reason() == ErrorReason.SNAPSHOT_TOO_OLD;
-      case AttemptAbortedException over -> over.errorReason() == ErrorReason.SNAPSHOT_TOO_OLD;
-      default -> false;
-    };
+    return why instanceof InvalidRequest refused
+        && refused.reason() == ErrorReason.SNAPSHOT_TOO_OLD;
   }
 
   /// One transaction of a request that may write.
@@ -247,7 +244,8 @@ final class RevisionedCall<T> {
       Optional<Lanes.Ticket> used = ticket;
       ticket = Optional.empty();
       used.ifPresent(lane -> lane.release(end));
-      if (end instanceof TxnEnd.Aborted aborted && isGone(Steps.errorOf(aborted))) {
+      if (end instanceof TxnEnd.Aborted aborted
+          && aborted.reason().kind() == AbortReason.Kind.TOO_OLD) {
         // The epoch may have ended, and then no further attempt can commit.
         round = Optional.empty();
         afterRound = () -> {};

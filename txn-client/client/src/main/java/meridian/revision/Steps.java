@@ -3,10 +3,12 @@ package meridian.revision;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
+import meridian.model.RefusalDetail;
 import meridian.txn.Attempt;
 import meridian.txn.AttemptAbortedException;
 import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
+import meridian.txn.InvalidRequest;
 import meridian.txn.Session;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
@@ -55,8 +57,14 @@ final class Steps {
   /// Returns the error for a transaction that is not known to have committed.
   static RuntimeException errorOf(TxnEnd end) {
     return switch (end) {
+      // Its keys have moved, or its lane or epoch has ended. No revision is too old.
+      case TxnEnd.Aborted aborted when aborted.reason().kind() == AbortReason.Kind.TOO_OLD ->
+          unavailability(aborted.reason().detail());
       case TxnEnd.Aborted aborted ->
           new AttemptAbortedException(aborted.reason(), aborted.errorReason());
+      case TxnEnd.Failed(InvalidRequest refused)
+          when refused.detail() == RefusalDetail.Plain.FUTURE_TIMESTAMP ->
+          unavailability("a coordinator's clock is behind the latest revision: compare the clocks");
       case TxnEnd.Failed(Throwable error) -> (RuntimeException) error;
       case TxnEnd.Unknown _, TxnEnd.Committed _ ->
           unavailability("the cluster did not answer in time");

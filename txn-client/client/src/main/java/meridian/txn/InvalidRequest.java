@@ -21,6 +21,10 @@ public final class InvalidRequest extends RuntimeException {
     this(reason, message, false, RefusalDetail.Plain.NONE);
   }
 
+  public InvalidRequest(ErrorReason reason, String message, RefusalDetail detail) {
+    this(reason, message, false, detail);
+  }
+
   InvalidRequest(ClientMessage.Refused refused) {
     this(refused.reason(), refused.message(), false, refused.detail());
   }

@@ -61,6 +61,7 @@ import meridian.paxos.PaxosMessage;
 import meridian.rights.RightsChecker;
 import meridian.rights.Users;
 import meridian.runtime.NodeAdmission.Replaces;
+import meridian.server.etcd.LeaseTasks;
 import meridian.server.host.LeaseExpiryTask;
 import meridian.server.host.NodeView;
 import meridian.server.host.ReplacedServerResolver;
@@ -117,6 +118,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   private boolean syncsFeeds;
 
   private boolean reapsLeases;
+  private boolean reapsEtcdLeases;
   private Optional<List<ShardId>> leaderless = Optional.empty();
   private Now now;
 
@@ -355,6 +357,17 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
       PeriodicTask reaping =
           new LeaseExpiryTask(this::led, () -> running.orElseThrow().database()).chore();
       unstarted.add(new Task(client, () -> repeat(reaping, () -> false)));
+    }
+    if (reapsLeases && !reapsEtcdLeases && cluster.oracles().etcd().isInUse()) {
+      reapsEtcdLeases = true;
+      var tasks =
+          new LeaseTasks(
+              () -> LeaseExpiryTask.mayHaveEtcdLeases(led()),
+              () -> running.orElseThrow().database(),
+              () -> now.monotonicMicros());
+      for (PeriodicTask chore : tasks.chores()) {
+        unstarted.add(new Task(clients.getLast(), () -> repeat(chore, () -> false)));
+      }
     }
   }
 

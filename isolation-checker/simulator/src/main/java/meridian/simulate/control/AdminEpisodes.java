@@ -308,7 +308,7 @@ public final class AdminEpisodes {
   void startMigration(ShardId id) {
     List<ShardMap.Shard> shards = operator.map().shardMap().shards();
     List<Runnable> splits =
-        SPLIT_KEYS.stream()
+        cluster.clients().splitKeys(SPLIT_KEYS).stream()
             .filter(at -> operator.map().shardMap().owner(at).id().equals(id))
             .<Runnable>map(at -> () -> split(at))
             .toList();
@@ -325,7 +325,7 @@ public final class AdminEpisodes {
   }
 
   private void split() {
-    split(chance.pick(SPLIT_KEYS));
+    split(chance.pick(cluster.clients().splitKeys(SPLIT_KEYS)));
   }
 
   private void split(Key at) {

@@ -1,7 +1,11 @@
 package meridian.simulate.control;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.node.Node;
 import meridian.simulate.cluster.ClusterMapOracle;
@@ -12,6 +16,7 @@ import meridian.simulate.kernel.World;
 import meridian.simulate.workload.SimClient;
 import meridian.simulate.workload.SimClients;
 import meridian.simulate.workload.SimWatcher;
+import meridian.simulate.workload.etcd.EtcdWorkload;
 
 /// The clients of a control-plane run. Each node has a dedicated client, whose commits show that
 /// the node serves requests. The other clients fail over between all nodes.
@@ -23,10 +28,17 @@ final class ControlClients {
   /// over between nodes.
   private static final long ROAMING_FROM = 2 * OWN_FROM;
 
+  /// The same for the gateways of etcd's API.
+  private static final long GATEWAYS_FROM = 9 * OWN_FROM;
+
+  private static final int GATEWAYS = 3;
+
   private final ControlCluster cluster;
   private final World world;
   private final SimClients running;
   private final List<NodeId> roaming;
+  private final List<NodeId> gateways = new ArrayList<>();
+  private Optional<EtcdWorkload> etcd = Optional.empty();
   private boolean trustsClocks;
   private boolean hasWatchers;
 
@@ -81,7 +93,7 @@ final class ControlClients {
 
   /// Restarts the clients that fail over, so that they use the current set of nodes.
   void reconnect() {
-    roaming.stream()
+    Stream.concat(roaming.stream(), gateways.stream())
         .map(world::machine)
         .forEach(
             machine -> {
@@ -94,6 +106,31 @@ final class ControlClients {
   void addWatchers() {
     hasWatchers = true;
     reconnect();
+  }
+
+  /// Starts gateways of etcd's API, which fail over between all nodes.
+  void addEtcdGateways() {
+    var workload = new EtcdWorkload(cluster.plan().thinkMicrosMax());
+    etcd = Optional.of(workload);
+    for (NodeId founder : cluster.plan().founders().stream().limit(GATEWAYS).toList()) {
+      var id = new NodeId(GATEWAYS_FROM + founder.number());
+      gateways.add(id);
+      cluster.addMachine(id, new SimStores(false), boot -> startGateway(boot, workload)).boot();
+    }
+  }
+
+  private Node startGateway(Machine.Boot boot, EtcdWorkload workload) {
+    SimClient client = running.start(boot, nearest(boot.id()), workload, false);
+    workload.tasks(client.session(), cluster, boot.chance().split("tasks")).forEach(client::add);
+    return client;
+  }
+
+  /// Returns the keys at which a shard may be split, given those of the drawn workload.
+  List<Key> splitKeys(List<Key> plain) {
+    return Stream.concat(
+            plain.stream(),
+            etcd.stream().flatMap(workload -> plain.stream().map(workload::splitKeyNear)))
+        .toList();
   }
 
   private List<NodeId> nearest(NodeId client) {

@@ -24,6 +24,7 @@ import meridian.simulate.report.SimulationFailed;
 import meridian.simulate.report.Summary;
 import meridian.simulate.workload.Workload;
 import meridian.simulate.workload.WorkloadPhases;
+import meridian.simulate.workload.etcd.EtcdWorkload;
 
 /// One run in which servers join, drain, retire, are lost and rebuilt, under client load and
 /// injected faults. Afterwards every planned change must finish, every node must serve requests,
@@ -44,16 +45,19 @@ public final class ControlSimulation {
   /// @param printer receives a line for every event, if present
   /// @throws SimulationFailed if a check fails
   public static Summary run(long seed, Optional<Consumer<String>> printer) {
-    return run(seed, false, Optional.empty(), printer);
+    return run(seed, "", Optional.empty(), printer);
   }
 
-  /// Runs and checks one seed, optionally with a ledger or with leaderless shards of the given
-  /// number of replicas.
+  /// Runs and checks one seed, optionally with leaderless shards of the given number of replicas.
+  ///
+  /// @param addition `ledger` or `etcd` adds that workload to the drawn one
   public static Summary run(
       long seed,
-      boolean hasLedger,
+      String addition,
       Optional<Integer> leaderless,
       Optional<Consumer<String>> printer) {
+    boolean hasLedger = addition.equals(LedgerChecks.WORKLOAD);
+    boolean hasEtcd = addition.equals(EtcdWorkload.NAME);
     SeededRandom chance = new SeededRandom(seed).split("plan");
     ControlCluster cluster =
         new ControlCluster(
@@ -74,7 +78,8 @@ public final class ControlSimulation {
           leaderless.filter(_ -> !storesPolicies).map(_ -> new LeaderlessSwitcher(cluster)),
           storesPolicies,
           hasWatchers(seed, cluster.plan()),
-          seed % 3 != 0);
+          seed % 3 != 0,
+          hasEtcd);
       long presents = cluster.oracles().promises().clockBasedReads();
       cluster.world().tally().count("reads of the present by the clock", presents);
       return Summary.of(seed, "control", cluster);
@@ -84,7 +89,7 @@ public final class ControlSimulation {
           String.valueOf(failure.getMessage()),
           "meridian simulate --control --seed "
               + seed
-              + (hasLedger ? " --workload ledger" : "")
+              + (hasLedger || hasEtcd ? " --workload " + addition : "")
               + leaderless.map(replicas -> " --leaderless " + replicas).orElse(""),
           failure);
     } finally {
@@ -105,7 +110,8 @@ public final class ControlSimulation {
       Optional<LeaderlessSwitcher> leaderless,
       boolean storesPolicies,
       boolean hasWatchers,
-      boolean hasSiblings) {
+      boolean hasSiblings,
+      boolean hasEtcd) {
     SimOperator operator = new SimOperator(cluster, DEADLINE_MICROS);
     ControlFaults faults = new ControlFaults(cluster, operator);
     AdminEpisodes episodes = new AdminEpisodes(cluster, operator, faults);
@@ -122,8 +128,12 @@ public final class ControlSimulation {
       // an initial server restarted before it first contacted the others.
       operator.finishUpgrade();
       cluster.clients().addWatchers();
-    } else if (chance.split("lost cluster").percent(15)) {
+    } else if (!hasEtcd && chance.split("lost cluster").percent(15)) {
       episodes.play(Kind.LOST_CLUSTER);
+    }
+    if (hasEtcd) {
+      operator.finishUpgrade();
+      cluster.clients().addEtcdGateways();
     }
     // Run the empty-disk scenarios first: a cluster accepts an empty disk only before any
     // membership change.
@@ -146,7 +156,7 @@ public final class ControlSimulation {
     List<Kind> all =
         Stream.of(Kind.values())
             .filter(kind -> kind != Kind.TURNOVER && kind != Kind.DISASTER)
-            .filter(kind -> !hasWatchers || kind != Kind.LOST_CLUSTER)
+            .filter(kind -> !(hasWatchers || hasEtcd) || kind != Kind.LOST_CLUSTER)
             .toList();
     List<Kind> kinds = List.of(chance.pick(all), chance.pick(all), chance.pick(all));
     if (cluster.has(DisruptionKind.LOST_ORDERS) && chance.flip()) {
@@ -168,7 +178,9 @@ public final class ControlSimulation {
     var leaderRegion = new LeaderRegionEpisode(cluster, operator);
     leaderRegion.playSometimes();
     SeededRandom disasters = chance.split("disaster");
-    for (int percent = 30; !hasWatchers && disasters.percent(percent); percent /= 3) {
+    for (int percent = hasEtcd ? 90 : 30;
+        !hasWatchers && disasters.percent(percent);
+        percent /= 3) {
       episodes.play(Kind.DISASTER);
     }
     if (hasSiblings) {
@@ -177,6 +189,9 @@ public final class ControlSimulation {
     faults.stop();
     leaderless.ifPresent(LeaderlessSwitcher::stopSwitching);
     operator.awaitResolved(leaderRegion::misplacedLeader);
+    if (hasEtcd) {
+      operator.awaitResolved(EtcdWorkload.stalled(cluster.world().tally()));
+    }
     verifyRun(cluster, operator);
     if (ledger.isPresent()) {
       operator.awaitResolved(ledger.get()::unsettled);

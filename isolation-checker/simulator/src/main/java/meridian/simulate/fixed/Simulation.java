@@ -55,6 +55,7 @@ import meridian.simulate.workload.StandardWorkloads;
 import meridian.simulate.workload.Workload;
 import meridian.simulate.workload.WorkloadPhases;
 import meridian.simulate.workload.WorkloadPhases.Phase;
+import meridian.simulate.workload.etcd.EtcdWorkload;
 import meridian.validation.WorkLimits;
 
 /// One deterministic run of the whole system: the production replicas, participants, coordinators
@@ -98,7 +99,7 @@ public final class Simulation {
     public static final String GROUPS = "groups";
 
     public Options {
-      isSwarm |= workload.equals(GROUPS);
+      isSwarm |= workload.equals(GROUPS) || workload.equals(EtcdWorkload.NAME);
       // The mixed workload needs the short retention of a swarm run.
       isSwarm |= workload.equals(MixedLoad.NAME) || workload.equals(COMBINED);
     }
@@ -269,6 +270,7 @@ public final class Simulation {
         switch (options.workload()) {
           case SqlWorkload.NAME -> drawn.forTables(SqlWorkload.cuts());
           case QueueWorkload.NAME -> drawn.cutFor(new QueueWorkload());
+          case EtcdWorkload.NAME -> drawn.cutFor(new EtcdWorkload(drawn.thinkMicrosMax()));
           default -> drawn;
         };
     this.mixed = options.includes(MixedLoad.NAME) ? Optional.of(new MixedLoad()) : Optional.empty();
@@ -408,6 +410,7 @@ public final class Simulation {
             Stream.of(
                 BookingWorkload.NAME,
                 Options.COMBINED,
+                EtcdWorkload.NAME,
                 ExpiryWorkload.NAME,
                 Options.GROUPS,
                 LedgerChecks.WORKLOAD,
@@ -426,6 +429,9 @@ public final class Simulation {
   private static List<Workload> workloads(String name, SimulationPlan plan) {
     if (name.equals(SqlWorkload.NAME)) {
       return List.of(new SqlWorkload());
+    }
+    if (name.equals(EtcdWorkload.NAME)) {
+      return List.of(new EtcdWorkload(plan.thinkMicrosMax()));
     }
     if (name.equals(Options.GROUPS)) {
       return List.of(
@@ -539,6 +545,9 @@ public final class Simulation {
     }
     workAmidFaults();
     mixed.ifPresent(this::awaitProgressUnderLoad);
+    if (options.workload().equals(EtcdWorkload.NAME)) {
+      awaitUnderLoad(EtcdWorkload.stalled(world.tally()));
+    }
     if (plan.isSwarm() && SwarmPlans.hasLargeChunks(plan)) {
       awaitUnderLoad(changes::unfinished);
     }
@@ -845,9 +854,9 @@ public final class Simulation {
     throw new SimulationFailed(options.seed(), what, options.command(), new AssertionError(what));
   }
 
-  /// The schema of the SQL workload has definitions that only an upgraded cluster can store.
+  /// The schema of the SQL workload and the lanes of etcd's API need an upgraded cluster.
   private static ClusterProfile profile(Options options, SeededRandom chance) {
-    return options.workload().equals(SqlWorkload.NAME)
+    return List.of(SqlWorkload.NAME, EtcdWorkload.NAME).contains(options.workload())
         ? ClusterProfile.CURRENT
         : ClusterProfile.draw(chance);
   }

@@ -45,6 +45,7 @@ public final class Oracles {
   private final IsolationOracle isolationOracle = new IsolationOracle(versions, losses);
   private final WatchOracle watches = new WatchOracle(versions);
   private final OutcomeOracle outcomes;
+  private final EtcdOracle etcd;
   private final StageExpander stages = new StageExpander();
   private final LeaderlessVoteOracle leaderlessVotes;
   private final ChosenLogOracle chosenLog;
@@ -62,6 +63,7 @@ public final class Oracles {
     this.chosenLog = new ChosenLogOracle(members, this::chosen);
     chosenLog.onRebuilt(this::cutAfter);
     this.world = world;
+    this.etcd = new EtcdOracle(versions, losses, world::nowMicros);
     this.outcomes = new OutcomeOracle(chosenLog::members, losses);
     this.leaderlessVotes = new LeaderlessVoteOracle(chosenLog, outcomes, losses);
     this.replicas = new ReplicaStateOracle(world, versions);
@@ -91,6 +93,7 @@ public final class Oracles {
     }
     entries.add(chosen);
     outcomes.chosen(shard, entry);
+    etcd.chosen(chosen.entry().command());
     leaderlessVotes.chosen(shard, entry);
     apply(chosen);
   }
@@ -218,6 +221,10 @@ public final class Oracles {
     return outcomes;
   }
 
+  public EtcdOracle etcd() {
+    return etcd;
+  }
+
   public WatchOracle watches() {
     return watches;
   }
@@ -255,6 +262,7 @@ public final class Oracles {
         .or(history::violation)
         .or(isolationOracle::violation)
         .or(watches::violation)
+        .or(etcd::violation)
         .or(new LeaseChecks(versions)::lostKey)
         .or(clocks::violation);
   }

@@ -38,6 +38,10 @@ public final class RebuildLosses {
     lastMicros = micros;
   }
 
+  boolean hasRebuildSince(long micros) {
+    return micros <= lastMicros;
+  }
+
   void affect(TxnId txn) {
     affected.add(txn);
   }
@@ -85,6 +89,6 @@ public final class RebuildLosses {
   /// Whether an attempt that began at `invokedMicros` may have read a version of the key that a
   /// rebuild has lost. See also [VersionOracle#isUnknown].
   boolean mayHaveSeenLost(long invokedMicros, Key key) {
-    return invokedMicros <= lastMicros && isTorn(key);
+    return hasRebuildSince(invokedMicros) && isTorn(key);
   }
 }

@@ -1,0 +1,237 @@
+package meridian.simulate.workload.etcd;
+
+import static meridian.simulate.workload.etcd.EtcdWorkload.key;
+import static meridian.simulate.workload.etcd.EtcdWorkload.someEnd;
+import static meridian.simulate.workload.etcd.EtcdWorkload.someLetter;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.meridian.etcd.CompactionRequest;
+import dev.meridian.etcd.CompactionResponse;
+import dev.meridian.etcd.Compare;
+import dev.meridian.etcd.DeleteRangeRequest;
+import dev.meridian.etcd.DeleteRangeResponse;
+import dev.meridian.etcd.KeyValue;
+import dev.meridian.etcd.LeaseGrantRequest;
+import dev.meridian.etcd.LeaseGrantResponse;
+import dev.meridian.etcd.LeaseRevokeRequest;
+import dev.meridian.etcd.PutRequest;
+import dev.meridian.etcd.PutResponse;
+import dev.meridian.etcd.RangeRequest;
+import dev.meridian.etcd.RangeResponse;
+import dev.meridian.etcd.RequestOp;
+import dev.meridian.etcd.ResponseHeader;
+import dev.meridian.etcd.ResponseOp;
+import dev.meridian.etcd.TxnRequest;
+import dev.meridian.etcd.TxnResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.gateway.etcd.call.EtcdError;
+import meridian.gateway.etcd.call.EtcdException;
+import meridian.model.Invariant;
+import meridian.simulate.cluster.SimulatedCluster;
+import meridian.simulate.kernel.EventCounters;
+import meridian.simulate.kernel.SeededRandom;
+import meridian.simulate.oracle.EtcdOracle;
+
+/// A client of etcd that reads, writes and compacts, one request at a time. Some of its keys have
+/// leases, which it revokes or lets expire.
+final class KeyValueCaller {
+  private static final List<EtcdError> FAULTS =
+      List.of(EtcdError.TIMED_OUT, EtcdError.TOO_MANY_REQUESTS, EtcdError.NO_SPACE);
+
+  private final EtcdWorkload workload;
+  private final SimEtcdGateway gateway;
+  private final EtcdOracle oracle;
+  private final EventCounters tally;
+  private final SeededRandom chance;
+  private final long thinkMicrosMax;
+  private final boolean usesLeases;
+
+  /// The key that was read last, which the next transaction compares.
+  private KeyValue known = KeyValue.newBuilder().setKey(key('a')).build();
+
+  /// The revision of an earlier response, or 0.
+  private long earlier;
+
+  private long lease;
+
+  KeyValueCaller(
+      EtcdWorkload workload,
+      SimEtcdGateway gateway,
+      SimulatedCluster cluster,
+      SeededRandom chance) {
+    this.workload = workload;
+    this.gateway = gateway;
+    this.oracle = cluster.oracles().etcd();
+    this.tally = cluster.world().tally();
+    this.chance = chance;
+    this.thinkMicrosMax = workload.thinkMicrosMax();
+    this.usesLeases = cluster.world().seed() % 3 == 0;
+  }
+
+  void step() {
+    gateway.await(chance.between(1, thinkMicrosMax), () -> false);
+    if (!gateway.isWorking()) {
+      return;
+    }
+    long kind = chance.between(0, 99);
+    if (kind < 35) {
+      range();
+    } else if (kind < 65) {
+      put();
+    } else if (kind < 88) {
+      transact();
+    } else if (kind < 94) {
+      delete();
+    } else if (kind < 96) {
+      compact();
+    } else if (usesLeases) {
+      changeLease();
+    }
+  }
+
+  private void range() {
+    char start = someLetter(chance);
+    var request = RangeRequest.newBuilder().setKey(key(start)).setRangeEnd(someEnd(start, chance));
+    request.setLimit(chance.percent(20) ? 2 : 0);
+    if (chance.percent(15)) {
+      request.setRevision(earlier);
+    } else {
+      request.setSerializable(chance.percent(15));
+    }
+    EtcdOracle.Start began = oracle.start();
+    Stream<EtcdError> allowed =
+        request.getRevision() > 0 ? Stream.of(EtcdError.COMPACTED) : Stream.empty();
+    send("KV/Range", request, RangeResponse.class, allowed)
+        .ifPresent(
+            response -> {
+              known = response.getKvsCount() > 0 ? chance.pick(response.getKvsList()) : known;
+              tally.count(EtcdWorkload.READS);
+              answered(
+                  began,
+                  RequestOp.newBuilder().setRequestRange(request),
+                  ResponseOp.newBuilder().setResponseRange(response),
+                  response.getHeader());
+            });
+  }
+
+  private PutRequest.Builder somePut(ByteString key) {
+    return PutRequest.newBuilder()
+        .setKey(key)
+        .setValue(workload.nextValue())
+        .setPrevKv(chance.flip());
+  }
+
+  private void put() {
+    PutRequest.Builder request =
+        somePut(key(someLetter(chance))).setLease(chance.flip() ? lease : 0);
+    EtcdOracle.Start began = oracle.start();
+    send("KV/Put", request, PutResponse.class, Stream.of(EtcdError.LEASE_NOT_FOUND))
+        .ifPresent(
+            response -> {
+              tally.count(EtcdWorkload.WRITES);
+              answered(
+                  began,
+                  RequestOp.newBuilder().setRequestPut(request),
+                  ResponseOp.newBuilder().setResponsePut(response),
+                  response.getHeader());
+            });
+  }
+
+  private void delete() {
+    char start = someLetter(chance);
+    var request =
+        DeleteRangeRequest.newBuilder().setKey(key(start)).setRangeEnd(someEnd(start, chance));
+    EtcdOracle.Start began = oracle.start();
+    send("KV/DeleteRange", request, DeleteRangeResponse.class, Stream.empty())
+        .ifPresent(
+            response ->
+                answered(
+                    began,
+                    RequestOp.newBuilder().setRequestDeleteRange(request),
+                    ResponseOp.newBuilder().setResponseDeleteRange(response),
+                    response.getHeader()));
+  }
+
+  /// Writes two keys if one of them is unchanged, and otherwise reads it, as Kubernetes does.
+  private void transact() {
+    var request = TxnRequest.newBuilder();
+    request
+        .addCompareBuilder()
+        .setKey(known.getKey())
+        .setTarget(Compare.CompareTarget.MOD)
+        .setModRevision(known.getModRevision());
+    Stream.of(known.getKey(), key(someLetter(chance)))
+        .distinct()
+        .forEach(key -> request.addSuccessBuilder().setRequestPut(somePut(key)));
+    request.addFailureBuilder().getRequestRangeBuilder().setKey(known.getKey());
+    EtcdOracle.Start began = oracle.start();
+    send("KV/Txn", request, TxnResponse.class, Stream.empty())
+        .ifPresent(
+            response -> {
+              List<KeyValue> found = response.getResponses(0).getResponseRange().getKvsList();
+              known =
+                  found.isEmpty()
+                      ? KeyValue.newBuilder().setKey(known.getKey()).build()
+                      : found.getFirst();
+              answered(
+                  began,
+                  RequestOp.newBuilder().setRequestTxn(request),
+                  ResponseOp.newBuilder().setResponseTxn(response),
+                  response.getHeader());
+            });
+  }
+
+  private void compact() {
+    var request = CompactionRequest.newBuilder().setRevision(earlier);
+    EtcdOracle.Start began = oracle.start();
+    send("KV/Compact", request, CompactionResponse.class, Stream.of(EtcdError.COMPACTED))
+        .ifPresent(
+            response -> {
+              oracle.covered(began, response.getHeader().getRevision());
+              oracle.compacted(began, request.getRevision());
+            });
+  }
+
+  private void changeLease() {
+    if (lease != 0 && chance.flip()) {
+      var request = LeaseRevokeRequest.newBuilder().setID(lease);
+      var _ =
+          send("Lease/LeaseRevoke", request, Message.class, Stream.of(EtcdError.LEASE_NOT_FOUND));
+    }
+    var request = LeaseGrantRequest.newBuilder().setTTL(2);
+    lease =
+        send("Lease/LeaseGrant", request, LeaseGrantResponse.class, Stream.empty())
+            .map(LeaseGrantResponse::getID)
+            .orElse(0L);
+  }
+
+  private void answered(
+      EtcdOracle.Start began,
+      RequestOp.Builder request,
+      ResponseOp.Builder response,
+      ResponseHeader header) {
+    oracle.answered(began, request.build(), response.build(), header.getRevision());
+    earlier = chance.percent(20) ? header.getRevision() : earlier;
+  }
+
+  private <R> Optional<R> send(
+      String method, Message.Builder request, Class<R> type, Stream<EtcdError> allowed) {
+    Duration timeout = Duration.ofMillis(chance.percent(10) ? chance.between(1, 300) : 3_000);
+    try {
+      return Optional.of(
+          type.cast(gateway.call(method, request.build(), timeout, chance.percent(70))));
+    } catch (EtcdException failure) {
+      Invariant.check(
+          Stream.concat(FAULTS.stream(), allowed).anyMatch(failure::is),
+          "no fault explains that %s %s has failed with: %s",
+          method,
+          request,
+          failure.text());
+      return Optional.empty();
+    }
+  }
+}
