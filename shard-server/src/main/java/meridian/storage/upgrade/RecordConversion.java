@@ -1,6 +1,7 @@
 package meridian.storage.upgrade;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -50,11 +51,9 @@ record RecordConversion(long batchBytes) implements Conversion {
           long count = 0;
           Key last = Key.EMPTY;
           for (boolean more = reader.first(); more; more = reader.next()) {
-            Key name = Key.wrap(reader.name());
-            byte[] cell = reader.content();
-            requireIntact(
-                CellChecksums.isHeadIntact(name.unsafeBytes(), cell, 0) && name.compareTo(last) > 0,
-                source);
+            byte[] cell = reader.content().clone();
+            Key name = correct(reader.name(), cell).orElseThrow(() -> damaged(source));
+            requireIntact(name.compareTo(last) > 0, source);
             Optional<byte[]> content = CellChecksums.body(name.unsafeBytes(), cell);
             if (content.isPresent()) {
               batch.add(new LogWrite.Put(name, content));
@@ -76,10 +75,25 @@ record RecordConversion(long batchBytes) implements Conversion {
         });
   }
 
-  /// The damage may be in a cell's name, so no range can be marked as damaged instead.
+  /// Returns a cell's true name, and corrects its checksums in place, if at most one of their bits
+  /// has flipped (rule D20).
+  private static Optional<Key> correct(byte[] name, byte[] cell) {
+    byte[] start = Arrays.copyOf(cell, Math.min(cell.length, CellChecksums.bytesBeforeBody(0)));
+    Optional<CellNameVerifier.Head> head =
+        CellNameVerifier.corrected(
+            name, start, (one, its) -> CellChecksums.isHeadIntact(one, its, 0));
+    head.ifPresent(found -> System.arraycopy(found.start(), 0, cell, 0, start.length));
+    return head.map(found -> Key.wrap(found.name()));
+  }
+
   private static void requireIntact(boolean isIntact, Cells source) {
     if (!isIntact) {
-      throw StoreUnusable.damaged("The records in " + source.location() + " are damaged");
+      throw damaged(source);
     }
+  }
+
+  /// A record without a name may be a vote, which the server must not forget (rule A9).
+  private static StoreUnusable damaged(Cells source) {
+    return StoreUnusable.damaged("The records in " + source.location() + " are damaged");
   }
 }

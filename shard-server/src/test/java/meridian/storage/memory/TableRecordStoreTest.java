@@ -159,4 +159,33 @@ class TableRecordStoreTest {
     model.put(name, Value.wrap(new byte[400]));
     assertEquals(0, refusedReads(records));
   }
+
+  @Test
+  void aFlippedBitInANameOrChecksumIsCorrected() {
+    model.put(RecordTable.name(1), Value.utf8("vote"));
+    byte[] name = model.firstKey().unsafeBytes();
+    byte[] cell = CellChecksums.seal(name, Value.utf8("vote").unsafeBytes());
+    for (int bit = 0; bit < Byte.SIZE * (name.length + CellChecksums.bytesBeforeBody(0)); bit++) {
+      byte[] storedName = name.clone();
+      byte[] storedCell = cell.clone();
+      int at = bit / Byte.SIZE;
+      byte mask = (byte) (1 << (bit % Byte.SIZE));
+      if (at < name.length) {
+        storedName[at] ^= mask;
+      } else {
+        storedCell[at - name.length] ^= mask;
+      }
+      Cells cells = modelAsCells();
+      cells.update(
+          writer -> {
+            writer.delete(name);
+            writer.put(storedName, storedCell);
+          });
+      TableStore target = disk.openState();
+
+      Conversion.ofRecords(500).upgrade(cells, target, _ -> {});
+
+      assertEquals(0, refusedReads(new TableRecordStore(target)));
+    }
+  }
 }
