@@ -16,7 +16,8 @@ public record Hash(long first, long second, long third, long fourth) {
     for (byte[] part : parts) {
       digest.update(part);
     }
-    return read(new Decoder(digest.digest()));
+    ByteBuffer words = ByteBuffer.wrap(digest.digest());
+    return new Hash(words.getLong(), words.getLong(), words.getLong(), words.getLong());
   }
 
   public static Hash read(Decoder in) {
@@ -28,12 +29,11 @@ public record Hash(long first, long second, long third, long fourth) {
   }
 
   public byte[] bytes() {
-    return ByteBuffer.allocate(BYTES)
-        .putLong(first)
-        .putLong(second)
-        .putLong(third)
-        .putLong(fourth)
-        .array();
+    return putInto(ByteBuffer.allocate(BYTES)).array();
+  }
+
+  ByteBuffer putInto(ByteBuffer buffer) {
+    return buffer.putLong(first).putLong(second).putLong(third).putLong(fourth);
   }
 
   @Override

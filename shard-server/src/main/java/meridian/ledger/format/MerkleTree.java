@@ -1,8 +1,10 @@
 package meridian.ledger.format;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import meridian.model.Invariant;
 
 /// A Merkle tree of RFC 6962, given by the roots of its subtrees.
@@ -23,7 +25,8 @@ public interface MerkleTree {
   }
 
   static Hash node(Hash left, Hash right) {
-    return Hash.of(new byte[] {1}, left.bytes(), right.bytes());
+    ByteBuffer pair = ByteBuffer.allocate(1 + 2 * Hash.BYTES).put((byte) 1);
+    return Hash.of(right.putInto(left.putInto(pair)).array());
   }
 
   static Hash rootOf(List<Hash> leaves) {
@@ -76,7 +79,15 @@ public interface MerkleTree {
   }
 
   static boolean isIncluded(Hash leaf, long index, long size, List<Hash> path, Hash root) {
-    return 0 <= index && index < size && climb(leaf, index, size, path).equals(Optional.of(root));
+    return isIncluded(leaf, index, size, path, root, MerkleTree::node);
+  }
+
+  /// @param nodes computes [#node], possibly from a cache
+  static boolean isIncluded(
+      Hash leaf, long index, long size, List<Hash> path, Hash root, BinaryOperator<Hash> nodes) {
+    return 0 <= index
+        && index < size
+        && climb(leaf, index, size, path, nodes).equals(Optional.of(root));
   }
 
   static boolean isConsistent(long oldSize, Hash oldRoot, long size, Hash root, List<Hash> proof) {
@@ -100,15 +111,17 @@ public interface MerkleTree {
   }
 
   /// The root that a path leads to, if it has the right length.
-  static Optional<Hash> climb(Hash leaf, long index, long size, List<Hash> path) {
+  static Optional<Hash> climb(
+      Hash leaf, long index, long size, List<Hash> path, BinaryOperator<Hash> nodes) {
     if (size == 1 || path.isEmpty()) {
       return size == 1 && path.isEmpty() ? Optional.of(leaf) : Optional.empty();
     }
     long left = leftSize(size);
     List<Hash> below = path.subList(0, path.size() - 1);
     return index < left
-        ? climb(leaf, index, left, below).map(hash -> node(hash, path.getLast()))
-        : climb(leaf, index - left, size - left, below).map(hash -> node(path.getLast(), hash));
+        ? climb(leaf, index, left, below, nodes).map(hash -> nodes.apply(hash, path.getLast()))
+        : climb(leaf, index - left, size - left, below, nodes)
+            .map(hash -> nodes.apply(path.getLast(), hash));
   }
 
   private static long leftSize(long size) {

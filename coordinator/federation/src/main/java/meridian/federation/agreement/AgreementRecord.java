@@ -2,6 +2,7 @@ package meridian.federation.agreement;
 
 import java.util.Optional;
 import meridian.federation.block.Block;
+import meridian.federation.block.CommitProof;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Header;
 import meridian.federation.block.QuorumCertificate;
@@ -40,8 +41,8 @@ public sealed interface AgreementRecord {
               in.optional(Header::read),
               in.optional(QuorumCertificate::read),
               in.flag());
-      case 2 -> new Accepted(Block.read(in));
-      case 3 -> new Committed(CommittedBlock.read(in));
+      case 2 -> new Accepted(Block.readStored(in));
+      case 3 -> new Committed(new CommittedBlock(Block.readStored(in), CommitProof.read(in)));
       default -> throw new InvalidChain("unknown type of agreement record");
     };
   }

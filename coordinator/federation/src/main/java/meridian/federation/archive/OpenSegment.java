@@ -6,7 +6,6 @@ import meridian.federation.block.Block;
 import meridian.federation.block.BlockContents;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.entry.Entry;
-import meridian.federation.entry.Receipt;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.ledger.format.MerkleFrontier;
@@ -66,7 +65,7 @@ final class OpenSegment {
   /// receives the checkpoint by state transfer skips all blocks up to and including this one. It
   /// must fetch them from its peers' archives, which serve only sealed segments.
   private static boolean isCheckpoint(Value leaf) {
-    return !Receipt.isReceipt(leaf)
+    return Entry.mayBeRetain(leaf)
         && Entry.decode(leaf).submission() instanceof SignedRequest signed
         && signed.request() instanceof Request.Retain retain
         && retain.checkpoint();

@@ -16,7 +16,6 @@ import meridian.federation.entry.Receipt;
 import meridian.federation.membership.Configuration;
 import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.Hash;
-import meridian.ledger.format.MerkleTree;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -183,7 +182,7 @@ public record ClaimProver(
     return new ClaimProof.Inclusion(
         block.entries().get(entry.index),
         entry.index,
-        MerkleTree.of(block.leaves()).inclusionProof(entry.index, block.entries().size()),
+        block.tree().inclusionProof(entry.index, block.entries().size()),
         block.header(),
         entry.height == head.height()
             ? List.of()

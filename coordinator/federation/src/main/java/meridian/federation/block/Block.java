@@ -3,6 +3,7 @@ package meridian.federation.block;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.federation.membership.CachedMerkleTree;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.View;
@@ -15,12 +16,12 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 
-/// A header with the contents that it commits to. Decoding checks that they match.
+/// A header with the contents that it commits to. [#read] checks that they match.
 public record Block(Header header, List<Value> entries, Optional<Configuration> nextConfiguration) {
   private static final long OVERHEAD_BYTES = 256;
 
   public Block {
-    entries = List.copyOf(entries);
+    entries = BlockEntries.of(entries);
   }
 
   /// Builds the block that follows the headers in `history`.
@@ -32,7 +33,7 @@ public record Block(Header header, List<Value> entries, Optional<Configuration> 
       boolean opensView,
       Timestamp time,
       BlockContents contents) {
-    List<Value> entries = contents.entries();
+    var entries = BlockEntries.of(contents.entries());
     var child =
         new Header(
             shard,
@@ -42,7 +43,7 @@ public record Block(Header header, List<Value> entries, Optional<Configuration> 
             time,
             contents.settled(),
             entries.size(),
-            MerkleTree.rootOf(leaves(entries)),
+            entries.tree().root(),
             parent,
             history.root(),
             contents.nextConfiguration().map(Configuration::hash));
@@ -57,25 +58,32 @@ public record Block(Header header, List<Value> entries, Optional<Configuration> 
     return new BlockContents(header.settled(), entries, nextConfiguration);
   }
 
-  /// The leaf hashes of the tree of entries.
-  public List<Hash> leaves() {
-    return leaves(entries);
-  }
-
-  static List<Hash> leaves(List<Value> entries) {
-    return entries.stream().map(entry -> MerkleTree.leaf(entry.unsafeBytes())).toList();
+  /// Returns the tree of entries.
+  ///
+  /// @throws meridian.ledger.format.InvalidChain if its root is not the header's
+  public MerkleTree tree() {
+    CachedMerkleTree tree = BlockEntries.of(entries).tree();
+    CodecSupport.require(
+        tree.root().equals(header.entriesRoot()), "a block's entries do not match its header");
+    return tree;
   }
 
   /// An upper bound for the length of the encoding.
   public long sizeBytes() {
-    long bytes = OVERHEAD_BYTES + (nextConfiguration.isPresent() ? Configuration.BYTES_MAX : 0);
-    for (Value entry : entries) {
-      bytes += Integer.BYTES + entry.size();
-    }
-    return bytes;
+    return OVERHEAD_BYTES
+        + (nextConfiguration.isPresent() ? Configuration.BYTES_MAX : 0)
+        + BlockEntries.of(entries).sizeBytes();
   }
 
   public static Block read(Decoder in) {
+    Block block = readStored(in);
+    var _ = block.tree();
+    return block;
+  }
+
+  /// Decodes a block that this server has checked before it stored it. The store verifies its own
+  /// checksums, so the entries are not hashed again (rule Z11).
+  public static Block readStored(Decoder in) {
     Header header = Header.read(in);
     List<Value> entries = new ArrayList<>();
     int bytesLeft = BlockContents.BYTES_MAX;
@@ -84,9 +92,7 @@ public record Block(Header header, List<Value> entries, Optional<Configuration> 
       bytesLeft -= entries.getLast().size();
     }
     Optional<Configuration> next = in.optional(Configuration::read);
-    CodecSupport.require(
-        MerkleTree.rootOf(leaves(entries)).equals(header.entriesRoot()),
-        "a block's entries do not match its header");
+
     CodecSupport.require(
         next.map(Configuration::hash).equals(header.nextConfiguration()),
         "a block's configuration does not match its header");

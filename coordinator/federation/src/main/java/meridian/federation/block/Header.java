@@ -2,6 +2,7 @@ package meridian.federation.block;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.View;
 import meridian.ledger.format.Decoder;
@@ -54,8 +55,13 @@ public record Header(
 
   /// Whether a path proves that an entry is in this block.
   public boolean includes(Value entry, int index, List<Hash> path) {
+    return includes(entry, index, path, MerkleTree::node);
+  }
+
+  /// @param nodes computes [MerkleTree#node], possibly from a cache
+  public boolean includes(Value entry, int index, List<Hash> path, BinaryOperator<Hash> nodes) {
     return MerkleTree.isIncluded(
-        MerkleTree.leaf(entry.unsafeBytes()), index, entryCount, path, entriesRoot);
+        MerkleTree.leaf(entry.unsafeBytes()), index, entryCount, path, entriesRoot, nodes);
   }
 
   public static Header read(Decoder in) {

@@ -23,6 +23,15 @@ public record Entry(Submission submission, Optional<Decision> verdict) {
         in -> new Entry(Submission.read(in), in.optional(TxnFormats::readVerdict)));
   }
 
+  /// Returns false only if a leaf is no [Request.Retain], which spares decoding all others. Both
+  /// forms of a signed request begin with their type, the request's length and the request.
+  public static boolean mayBeRetain(Value leaf) {
+    int at = 1 + Integer.BYTES;
+    return !Receipt.isReceipt(leaf)
+        && leaf.size() > at
+        && leaf.unsafeBytes()[at] == Request.Retain.TAG;
+  }
+
   public Value encode() {
     var out = new Encoder();
     submission.write(out);

@@ -6,8 +6,8 @@ import meridian.entry.Decision;
 import meridian.federation.block.BlockContents;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.CommittedBlock;
-import meridian.federation.membership.CachedMerkleTree;
 import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.SigningDomain;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
@@ -29,7 +29,7 @@ public record ProvenReceipt(Receipt receipt, int index, List<Hash> path, CommitP
     if (leaves.stream().noneMatch(Receipt::isReceipt)) {
       return List.of();
     }
-    var tree = new CachedMerkleTree(committed.block().leaves());
+    MerkleTree tree = committed.block().tree();
     return IntStream.range(0, leaves.size())
         .filter(i -> Receipt.isReceipt(leaves.get(i)))
         .mapToObj(
@@ -47,8 +47,8 @@ public record ProvenReceipt(Receipt receipt, int index, List<Hash> path, CommitP
     return proof.header().shard();
   }
 
-  public boolean isInBlock() {
-    return proof.header().includes(receipt.encode(), index, path);
+  public boolean isInBlock(SigningDomain domain) {
+    return proof.header().includes(receipt.encode(), index, path, domain.nodes());
   }
 
   /// Returns the approximate heap size of this receipt and its proof.

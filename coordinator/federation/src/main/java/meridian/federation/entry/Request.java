@@ -47,7 +47,9 @@ public sealed interface Request {
   /// @param from the oldest timestamp to retain; zero suspends all garbage collection
   /// @param checkpoint whether replicas also offer the state after this block for transfer (rule
   ///   D3)
-  record Retain(Timestamp issued, Timestamp from, boolean checkpoint) implements Request {}
+  record Retain(Timestamp issued, Timestamp from, boolean checkpoint) implements Request {
+    static final int TAG = 4;
+  }
 
   /// Consents to deleting the blocks below a height. It replaces the member's previous consent
   /// (rule T32).
@@ -97,7 +99,7 @@ public sealed interface Request {
       case 1 -> new Vote(TxnFormats.readPart(in));
       case 2 -> new Cancel(TxnFormats.readTxn(in), TxnFormats.readShards(in));
       case 3 -> new Note(Hash.read(in));
-      case 4 -> new Retain(in.timestamp(), in.timestamp(), in.flag());
+      case Retain.TAG -> new Retain(in.timestamp(), in.timestamp(), in.flag());
       case 40 -> new Prune(in.timestamp(), in.u63());
       default -> throw new InvalidChain("unknown type of request");
     };
@@ -109,7 +111,10 @@ public sealed interface Request {
       case Cancel cancel -> TxnFormats.writeShards(cancel.participants, out.u8(2).txn(cancel.txn));
       case Note note -> out.u8(3).hash(note.hash);
       case Retain retain ->
-          out.u8(4).timestamp(retain.issued).timestamp(retain.from).flag(retain.checkpoint);
+          out.u8(Retain.TAG)
+              .timestamp(retain.issued)
+              .timestamp(retain.from)
+              .flag(retain.checkpoint);
       case Prune prune -> out.u8(40).timestamp(prune.issued).i64(prune.below);
     }
   }

@@ -5,6 +5,7 @@ import java.util.stream.IntStream;
 import meridian.federation.membership.CachedMerkleTree;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.SigningDomain;
 import meridian.federation.membership.Statement;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -80,9 +81,9 @@ public record SignedRequest(Request request, Value bytes, int index, List<Hash> 
     return batch.signature.server();
   }
 
-  public boolean isInBatch() {
+  public boolean isInBatch(SigningDomain domain) {
     return MerkleTree.isIncluded(
-        MerkleTree.leaf(bytes.unsafeBytes()), index, batch.size, path, batch.root);
+        MerkleTree.leaf(bytes.unsafeBytes()), index, batch.size, path, batch.root, domain.nodes());
   }
 
   static SignedRequest readFields(Decoder in) {

@@ -84,7 +84,7 @@ public final class Committee {
     return configuration.sharesSignatures()
         && signature
             .path()
-            .flatMap(path -> path.statementAbove(message(purpose, statement)))
+            .flatMap(path -> path.statementAbove(message(purpose, statement), domain))
             .filter(
                 round -> domain.verifies(key.get(), RoundPath.PURPOSE, round, signature.bytes()))
             .isPresent();

@@ -43,8 +43,8 @@ public record RoundPath(Value salt, int index, int size, List<Hash> siblings) {
   }
 
   /// Returns what the server must have signed, or empty if the path has the wrong length.
-  Optional<byte[]> statementAbove(byte[] message) {
-    return MerkleTree.climb(leaf(salt, message), index, size, siblings)
+  Optional<byte[]> statementAbove(byte[] message, SigningDomain domain) {
+    return MerkleTree.climb(leaf(salt, message), index, size, siblings, domain.nodes())
         .map(root -> statement(size, root));
   }
 

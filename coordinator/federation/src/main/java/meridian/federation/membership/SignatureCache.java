@@ -15,7 +15,13 @@ public final class SignatureCache {
 
   private final SequencedSet<Hash> valid = new LinkedHashSet<>();
 
+  private final MerkleNodeCache nodes = new MerkleNodeCache();
+
   SignatureCache() {}
+
+  MerkleNodeCache nodes() {
+    return nodes;
+  }
 
   boolean verifies(SignatureScheme scheme, PublicKey key, byte[] message, Value signature) {
     Hash name = nameOf(key, message, signature);

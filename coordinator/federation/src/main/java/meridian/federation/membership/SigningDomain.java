@@ -1,8 +1,10 @@
 package meridian.federation.membership;
 
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
+import meridian.ledger.format.MerkleTree;
 import meridian.ledger.format.PublicKey;
 import meridian.ledger.format.Signer;
 import meridian.model.Value;
@@ -39,6 +41,11 @@ public record SigningDomain(
     return cache.isPresent()
         ? cache.get().verifies(scheme, key, message, signature)
         : scheme.verifies(key, message, signature);
+  }
+
+  /// Returns [MerkleTree#node], with this domain's cache if it has one.
+  public BinaryOperator<Hash> nodes() {
+    return cache.isPresent() ? cache.get().nodes() : MerkleTree::node;
   }
 
   byte[] message(String purpose, byte[] statement) {

@@ -80,12 +80,12 @@ public final class SubmissionVerifier {
   }
 
   private boolean isAuthentic(SignedRequest signed) {
-    return signed.isInBatch()
+    return signed.isInBatch(committee.domain())
         && verifyOnce(signed.batch(), () -> signed.batch().isSigned(committee));
   }
 
   private boolean isProven(ProvenReceipt vote) {
-    return vote.isInBlock() && isCommittedElsewhere(vote.proof());
+    return vote.isInBlock(committee.domain()) && isCommittedElsewhere(vote.proof());
   }
 
   /// Whether the proof shows a commit in another shard. Only the current and the previous

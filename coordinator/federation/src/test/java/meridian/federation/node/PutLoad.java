@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -84,6 +85,8 @@ final class PutLoad implements SignatureScheme, Observer {
   private long verifications;
   private long syncs;
   private long messages;
+  private long searches;
+  private long writtenBytes;
   private long latencyMicros;
 
   PutLoad(int rules, Distance distance, int shards) {
@@ -146,7 +149,7 @@ final class PutLoad implements SignatureScheme, Observer {
               var node =
                   new FederatedNode(
                       identity,
-                      (RecordStore) boot.log(),
+                      new CountedRecords((RecordStore) boot.log()),
                       boot.state(),
                       CoordinatorLimits.DEFAULT,
                       new SplittableRandom(id.number()));
@@ -171,7 +174,14 @@ final class PutLoad implements SignatureScheme, Observer {
 
   /// Counts for `millis`, after half as long a warm-up.
   Counts measure(long millis) {
+    return measure(millis, () -> {});
+  }
+
+  /// @param atStart runs after the warm-up
+  Counts measure(long millis, Runnable atStart) {
     world.runUntil(world.nowMicros() + 500 * millis);
+    atStart.run();
+    searches = writtenBytes = 0;
     puts = signatures = verifications = syncs = messages = latencyMicros = 0;
     replicas().forEach(one -> heightsBefore.put(one.state().shard(), one.appliedHeight()));
     world.runUntil(world.nowMicros() + 1_000 * millis);
@@ -235,6 +245,53 @@ final class PutLoad implements SignatureScheme, Observer {
   @Override
   public void durable(NodeId machine, List<LogWrite> batch) {
     syncs++;
+    writtenBytes += batch.stream().mapToLong(write -> ((LogWrite.Put) write).sizeBytes()).sum();
+  }
+
+  /// Returns how often the last measurement has searched the records in a server's store.
+  long searches() {
+    return searches;
+  }
+
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
+  private final class CountedRecords implements RecordStore {
+    private final RecordStore store;
+
+    CountedRecords(RecordStore store) {
+      this.store = store;
+    }
+
+    /// Omits the record of the last batch, which the journal has in memory.
+    @Override
+    public Optional<byte[]> get(Key name) {
+      searches += name.size() > 1 ? 1 : 0;
+      return store.get(name);
+    }
+
+    @Override
+    public Optional<Key> ceiling(Key name) {
+      searches++;
+      return store.ceiling(name);
+    }
+
+    @Override
+    public Optional<Key> lower(Key name) {
+      searches++;
+      return store.lower(name);
+    }
+
+    @Override
+    public void commit(List<LogWrite> batch) {
+      store.commit(batch);
+    }
+
+    @Override
+    public void close() {
+      store.close();
+    }
   }
 
   @Override
