@@ -43,6 +43,11 @@ public final class SnapshotReads {
     /// Returns the slot number that pages of the applied state report.
     long pageSlot();
 
+    /// Returns the oldest readable timestamp. A replica may keep more than its log requires.
+    default Timestamp horizon(ShardState state) {
+      return state.horizon();
+    }
+
     /// Whether another reply may be built now. If not, call [SnapshotReads#changed] once it may.
     default boolean hasRoom() {
       return true;
@@ -164,8 +169,9 @@ public final class SnapshotReads {
       refuse(request, from, "some of these keys have migrated to another shard", out);
       return true;
     }
-    if (request.at().isBefore(shardState.horizon())) {
-      out.send(from, new CoordinatorMessage.ReadTooOld(shard, request.id(), shardState.horizon()));
+    Timestamp horizon = host.horizon(shardState);
+    if (request.at().isBefore(horizon)) {
+      out.send(from, new CoordinatorMessage.ReadTooOld(shard, request.id(), horizon));
       return true;
     }
     if (!host.hasRoom()) {

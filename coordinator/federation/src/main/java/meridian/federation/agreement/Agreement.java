@@ -27,6 +27,10 @@ public interface Agreement {
   /// every 50 ms.
   void tick(Now now);
 
+  /// Fetches the blocks that peers have committed. A replica that must neither propose nor validate
+  /// calls this in place of [#tick], and receives only statuses and such blocks.
+  void catchUp(Now now);
+
   /// Requests a view change, which takes effect once f + 1 replicas request it.
   void requestViewChange(Now now);
 

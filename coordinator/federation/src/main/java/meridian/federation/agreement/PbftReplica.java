@@ -107,8 +107,13 @@ public final class PbftReplica implements Agreement {
     follower.advance(now);
     proposer.tick(now);
     voter.tick(now);
-    catchUp.tick(now);
+    catchUp(now);
     state.blocks().charge(budget, state.committee());
+  }
+
+  @Override
+  public void catchUp(Now now) {
+    catchUp.tick(now);
   }
 
   @Override

@@ -93,7 +93,6 @@ final class ApprovalRoutes {
               }
               refuseUsedKeys(approval.proposal(), committee.configuration(), node);
               outage(committee.configuration(), approval.proposal())
-                  .or(() -> node.prematureRetirement(approval.proposal(), now))
                   .ifPresent(
                       why -> {
                         throw new IllegalArgumentException(why);

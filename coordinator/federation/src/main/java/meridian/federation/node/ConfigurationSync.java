@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -47,6 +48,9 @@ final class ConfigurationSync {
 
   /// By number, when each configuration that has retired a key took effect.
   private final NavigableMap<Integer, Timestamp> retirements = new TreeMap<>();
+
+  /// By number, each configuration that has a server which its successor lacks.
+  private final NavigableMap<Integer, Configuration> beforeDepartures = new TreeMap<>();
 
   /// The configuration that each peer waits for.
   private final Map<NodeId, Integer> wanted = new TreeMap<>();
@@ -148,35 +152,21 @@ final class ConfigurationSync {
         && !trust.covers(retirement.getValue(), newest.extendsRecovery(), now);
   }
 
-  /// Returns why a proposal could halt a shard for good. A shard that has missed one retirement of
-  /// keys for too long can still resume, but not after a second (rule D17).
-  Optional<String> prematureRetirement(
-      Configuration proposal, Collection<FederatedReplica> replicas, Now now) {
-    boolean retiresKey =
-        latest.members().stream()
-            .flatMap(member -> member.servers().stream())
-            .anyMatch(server -> proposal.server(server.id()).isEmpty());
-    return replicas.stream()
-        .filter(replica -> retiresKey && isQuarantined(replica, now))
-        .findFirst()
-        .map(
-            replica ->
-                "%s is still in configuration %d, whose keys were retired long ago, and could not resume after another member has left: let it switch first"
-                    .formatted(replica.state().shard(), replica.knownConfiguration().number()));
-  }
-
   private Committee newestCommittee(FederatedReplica replica) {
     return new Committee(replica.agreement().committee().domain(), newest, replica.state().shard());
   }
 
-  /// Asks whether a quarantined replica's shard has halted, if only one change has retired keys
-  /// since. The keys of several changes could form a quorum.
+  /// Asks whether a quarantined replica's shard has halted.
   private void inquire(FederatedReplica replica, Now now, Effects out) {
-    if (newest.extendsRecovery()
-        && isQuarantined(replica, now)
-        && retirements.tailMap(replica.knownConfiguration().number(), false).size() == 1) {
-      quarantine.inquire(newestCommittee(replica), retirements.lastKey(), now, out);
+    if (newest.extendsRecovery() && isQuarantined(replica, now)) {
+      Integer retirement = retirements.higherKey(replica.knownConfiguration().number());
+      quarantine.inquire(replica, Objects.requireNonNull(retirement), now, out);
     }
+  }
+
+  /// Returns the last configuration of each member that has departed after the given one.
+  Collection<Configuration> beforeDeparturesAfter(int number) {
+    return beforeDepartures.tailMap(number, true).values();
   }
 
   Optional<ConfigurationLookup> lookup() {
@@ -285,6 +275,11 @@ final class ConfigurationSync {
       trust.confirm(proven.proof().header().time());
       if (!hasPeersOf(latest, previous)) {
         retirements.put(latest.number(), proven.proof().header().time());
+      }
+      if (previous.servers().anyMatch(old -> latest.server(old.id()).isEmpty())) {
+        beforeDepartures.put(previous.number(), previous);
+      }
+      if (!hasPeersOf(latest, previous) || !hasPeersOf(previous, latest)) {
         quarantine.clear();
       }
       previous.servers().filter(this::hasMoved).forEach(old -> beforeMove.put(old.id(), old));

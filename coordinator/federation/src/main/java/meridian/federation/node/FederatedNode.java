@@ -361,11 +361,6 @@ public final class FederatedNode implements Node {
     replica(ShardId.DIRECTORY).ifPresent(replica -> replica.submit(change, now, out));
   }
 
-  /// Returns why a proposal could halt one of this server's shards for good (rule D17).
-  public Optional<String> prematureRetirement(Configuration proposal, Now now) {
-    return sync.prematureRetirement(proposal, replicas.values(), now);
-  }
-
   public ConfigurationLog configurations() {
     return new ConfigurationLog(records);
   }
@@ -393,9 +388,12 @@ public final class FederatedNode implements Node {
       return List.of(sync.contacts());
     }
     SortedMap<Integer, Configuration> inUse = new TreeMap<>();
-    replicas.values().stream()
-        .flatMap(replica -> replica.configurationInUse().stream())
-        .forEach(applied -> inUse.put(applied.number(), applied));
+    for (FederatedReplica replica : replicas.values()) {
+      replica.configurationInUse().ifPresent(applied -> inUse.put(applied.number(), applied));
+      for (Configuration former : sync.beforeDeparturesAfter(replica.oldestConfigurationNeeded())) {
+        inUse.put(former.number(), former);
+      }
+    }
     inUse.putIfAbsent(sync.contacts().number(), sync.contacts());
     return List.copyOf(inUse.values());
   }

@@ -1,13 +1,15 @@
 package meridian.federation.node;
 
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.membership.Committee;
 import meridian.federation.replica.FederatedReplica;
 import meridian.federation.replica.ReplicaMessage;
+import meridian.federation.transfer.HandoverCheck;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
 import meridian.ledger.format.Hash;
@@ -21,20 +23,9 @@ import meridian.node.Now;
 /// they could certify false blocks. The replica takes its state from the newest members instead
 /// (rule D13).
 final class ReplicaQuarantine {
-  private static final long INQUIRY_MICROS = 1_000_000;
   private static final long ANSWER_LIFETIME_MICROS = 3_600_000_000L;
 
-  private static final class Inquiry {
-    final Query query;
-    final Set<NodeId> confirmers = new TreeSet<>();
-    long repeatAtMicros;
-
-    Inquiry(int retirement) {
-      query = new Query.StillBefore(retirement, Hash.of());
-    }
-  }
-
-  private final Map<ShardId, Inquiry> inquiries = new TreeMap<>();
+  private final Map<ShardId, HandoverCheck> inquiries = new TreeMap<>();
 
   /// By shard, the configuration in which each peer has last reported to be.
   private final Map<ShardId, Map<NodeId, Integer>> reports = new TreeMap<>();
@@ -45,8 +36,9 @@ final class ReplicaQuarantine {
   /// members is no further, so that the shard itself has halted there.
   boolean admits(
       FederatedReplica replica, Committee newest, NodeId self, NodeId from, Message message) {
-    if (message instanceof ReplicaMessage.StateReply(ShardId shard, PieceReply reply)) {
-      recordAnswer(shard, from, reply);
+    Optional<HandoverCheck> inquiry = Optional.ofNullable(inquiries.get(newest.shard()));
+    if (message instanceof ReplicaMessage.StateReply(_, PieceReply reply)) {
+      inquiry.ifPresent(check -> check.receive(from, reply));
       return true;
     }
     if (message instanceof ReplicaMessage.FetchState(_, Query.StillBefore _, _)) {
@@ -58,41 +50,40 @@ final class ReplicaQuarantine {
       reported.put(from, status.requested().configuration());
     }
     reported.put(self, own);
-    reported.keySet().retainAll(newest.replicas());
-    long ahead = reported.values().stream().filter(number -> number > own).count();
-    if (ahead >= newest.weakQuorum()) {
+    Committee trusted =
+        inquiry
+            .filter(check -> !check.isConfirmed())
+            .map(HandoverCheck::oldestTrusted)
+            .orElse(newest);
+    if (Stream.of(newest, trusted)
+        .anyMatch(one -> count(one, reported, number -> number > own) >= one.weakQuorum())) {
       replica.transferState(newest.configuration());
       return false;
     }
-    return reported.size() - ahead >= newest.quorum() || confirmations(newest) >= newest.quorum();
+    return count(newest, reported, number -> number <= own) >= newest.quorum()
+        || inquiry.filter(HandoverCheck::isConfirmed).isPresent();
   }
 
-  /// Asks the newest members whether they have applied a block of the configuration that retired
-  /// the keys. Statuses cannot show every halt: a newcomer sends none until the shard has switched.
-  void inquire(Committee newest, int retirement, Now now, Effects out) {
-    Inquiry inquiry = inquiries.computeIfAbsent(newest.shard(), _ -> new Inquiry(retirement));
-    if (now.monotonicMicros() >= inquiry.repeatAtMicros) {
-      inquiry.repeatAtMicros = now.monotonicMicros() + INQUIRY_MICROS;
-      var question = new ReplicaMessage.FetchState(newest.shard(), inquiry.query, false);
-      newest.replicas().forEach(peer -> out.send(peer, question));
-    }
+  private static long count(
+      Committee committee, Map<NodeId, Integer> reported, IntPredicate isCounted) {
+    return reported.entrySet().stream()
+        .filter(report -> committee.contains(report.getKey()) && isCounted.test(report.getValue()))
+        .count();
   }
 
-  private void recordAnswer(ShardId shard, NodeId from, PieceReply reply) {
-    Inquiry inquiry = inquiries.get(shard);
-    if (inquiry == null || !inquiry.query.equals(reply.query())) {
-      return;
+  /// Asks whether the shard has completed the first change that retired the replica's keys.
+  /// Statuses cannot show every halt: a newcomer sends none until the shard has switched.
+  void inquire(FederatedReplica replica, int retirement, Now now, Effects out) {
+    ShardId shard = replica.state().shard();
+    HandoverCheck check = inquiries.get(shard);
+    if (check == null || check.configuration() != retirement) {
+      check = replica.handoverCheck(retirement);
+      inquiries.put(shard, check);
     }
-    if (reply.isRefusal()) {
-      inquiry.confirmers.remove(from);
-    } else {
-      inquiry.confirmers.add(from);
-    }
-  }
-
-  private long confirmations(Committee newest) {
-    Inquiry inquiry = inquiries.get(newest.shard());
-    return inquiry == null ? 0 : inquiry.confirmers.stream().filter(newest::contains).count();
+    check.inquire(
+        Hash.of(),
+        now,
+        (peer, question) -> out.send(peer, new ReplicaMessage.FetchState(shard, question, false)));
   }
 
   /// Forgets all answers once an hour. They show only that the shard had halted then; it may have

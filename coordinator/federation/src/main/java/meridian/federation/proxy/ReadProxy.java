@@ -120,6 +120,11 @@ final class ReadProxy implements SnapshotReads.Host {
   }
 
   @Override
+  public Timestamp horizon(ShardState ignored) {
+    return replica.horizon();
+  }
+
+  @Override
   public boolean hasRoom() {
     return turnBytes < turnBytesMax;
   }

@@ -12,7 +12,6 @@ import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
 import meridian.federation.entry.ConfigurationChange;
-import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
@@ -41,6 +40,7 @@ import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.EmptyStateReader;
+import meridian.storage.ShardMetadata;
 import meridian.storage.StateExtent;
 import meridian.storage.StateReader;
 import meridian.storage.records.BufferedRecords;
@@ -76,6 +76,9 @@ public final class FederatedReplica {
 
   /// Damage that has stopped the replica, until its repair has ended.
   private Optional<StateExtent> stoppedBy = Optional.empty();
+
+  /// Present from a stalled repair of such damage until the next one has ended.
+  private Optional<DamagedCatchUp> catchUp = Optional.empty();
 
   /// Whether damage calls for a transfer. If that stalls before it has erased the state, the
   /// replica serves the intact rest again.
@@ -136,14 +139,22 @@ public final class FederatedReplica {
     // The records of a vote that is still unsigned may have been discarded (rule A8).
     host.signing().clear();
 
-    return new RunningReplica(
-        first,
-        new Validator(domain, state, new ChainIndex(records, shard), manifest.validator()),
-        records,
-        manifests,
-        host,
-        budget,
-        listener);
+    long collectedSlot =
+        stored.flatMap(_ -> reader.tables(shard)).map(ShardMetadata::horizonSlot).orElse(0L);
+    var replica =
+        new RunningReplica(
+            first,
+            new Validator(domain, state, new ChainIndex(records, shard), manifest.validator()),
+            records,
+            manifests,
+            new SnapshotHorizon(records, state, collectedSlot),
+            host,
+            budget,
+            listener);
+    if (catchUp.isPresent()) {
+      replica.makePassive();
+    }
+    return replica;
   }
 
   /// Handles a message of an authenticated, but possibly Byzantine, server.
@@ -151,14 +162,14 @@ public final class FederatedReplica {
     if (message instanceof ReplicaMessage.StateReply state) {
       recovery.ifPresent(current -> current.receive(from, state.reply()));
     } else if (message instanceof ReplicaMessage.Archival(_, ArchiveMessage.Pruned(long kept))
-        && isAvailable()
+        && isRunning()
         && sources.havePruned(from, kept, validatorState().head().header())) {
       transferState(knownConfiguration());
     } else if (message instanceof ReplicaMessage.FetchState(_, Query.StillBefore query, _)) {
       host.send(
           from,
           new ReplicaMessage.StateReply(
-              host.shard(), PieceReply.answer(query, isStillBefore(query.configuration()))));
+              host.shard(), PieceReply.answer(query, isStillBefore(from, query.configuration()))));
     } else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
         && recovery.orElse(null) instanceof StateTransfer transfer) {
       transfer.onStatus(from, status, now).ifPresent(reply -> host.send(from, reply));
@@ -167,8 +178,8 @@ public final class FederatedReplica {
   }
 
   /// A later disk confirms nothing, since it cannot know what its predecessor has applied.
-  private boolean isStillBefore(int configuration) {
-    return sources.isBefore(configuration) && isVoterIn(configuration);
+  private boolean isStillBefore(NodeId asker, int configuration) {
+    return sources.confirms(asker, configuration) && isVoterIn(configuration);
   }
 
   /// Sends the submitted requests, runs the timers, and lets a leader propose. Call it after each
@@ -198,6 +209,10 @@ public final class FederatedReplica {
   /// Requests a view change to replace the leader.
   public void depose(Now now, Effects out) {
     step(now, out, () -> running.agreement().requestViewChange(now));
+  }
+
+  SnapshotHorizon snapshotHorizon() {
+    return running.horizon();
   }
 
   SigningQueue signing() {
@@ -230,21 +245,14 @@ public final class FederatedReplica {
   }
 
   private void recover(Now now) {
-    if (isAvailable()) {
+    if (isRunning()) {
+      catchUp.ifPresentOrElse(current -> advance(current, now), () -> pollDamage(now));
+    }
+    if (isRunning()) {
+      Optional<StateExtent> found = catchUp.map(DamagedCatchUp::damage).or(() -> foundByRead);
       recovery =
-          running
-              .flushAtCheckpoint()
-              .map(at -> repair(at.checkpoint(), at.manifest(), foundByRead));
-      if (recovery.isPresent()) {
-        return;
-      }
-      if (now.monotonicMicros() >= pollDamageAtMicros) {
-        pollDamageAtMicros = now.monotonicMicros() + POLL_DAMAGE_MICROS;
-        running.damageFoundByPeers().ifPresent(this::readFailed);
-        if (foundByRead.isPresent() || !reader.damage(host.shard()).isEmpty()) {
-          running.requestCheckpoint(now);
-        }
-      }
+          running.flushAtCheckpoint().map(at -> repair(at.checkpoint(), at.manifest(), found));
+      return;
     }
     if (recovery.isEmpty() && stoppedBy.isPresent()) {
       recovery =
@@ -253,11 +261,13 @@ public final class FederatedReplica {
               .filter(_ -> !needsState())
               .map(stored -> repair(RangeRepair.checkpointOf(stored), stored, stoppedBy));
       if (recovery.isEmpty()) {
-        endRepair(StateTransfer.Progress.STALLED);
+        stoppedBy = Optional.empty();
+        isDamaged = true;
       }
     }
     if (recovery.isEmpty() && (transferFrom.isPresent() || isDamaged)) {
       isDamaged = false;
+      catchUp = Optional.empty();
       recovery = Optional.of(transfer(chooseSources(), now));
     }
     if (recovery.isEmpty()) {
@@ -283,9 +293,38 @@ public final class FederatedReplica {
     }
   }
 
-  /// Falls back to a transfer if the replica cannot run, and peers no longer have its stored state.
+  private void pollDamage(Now now) {
+    if (now.monotonicMicros() >= pollDamageAtMicros) {
+      pollDamageAtMicros = now.monotonicMicros() + POLL_DAMAGE_MICROS;
+      running.damageFoundByPeers().ifPresent(this::readFailed);
+      if (foundByRead.isPresent() || !reader.damage(host.shard()).isEmpty()) {
+        running.requestCheckpoint(now);
+      }
+    }
+  }
+
+  private void advance(DamagedCatchUp current, Now now) {
+    switch (current.advance(running, now)) {
+      case RUNNING -> {}
+      case STALLED -> isDamaged = true;
+      case ISOLATED -> {
+        catchUp = Optional.empty();
+        running = load(); // It serves the intact rest again.
+      }
+    }
+  }
+
+  /// If the replica cannot run, and peers no longer have its stored state, lets it catch up to a
+  /// state that they have (rule D18). A transfer is the last resort.
   private void endRepair(StateTransfer.Progress progress) {
-    isDamaged = stoppedBy.isPresent() && progress == StateTransfer.Progress.STALLED;
+    Optional<StateExtent> remaining =
+        stoppedBy
+            .or(() -> catchUp.map(DamagedCatchUp::damage))
+            .filter(_ -> progress == StateTransfer.Progress.STALLED);
+    int attempts = catchUp.map(DamagedCatchUp::attempt).orElse(0);
+    isDamaged = remaining.isPresent() && attempts == DamagedCatchUp.ATTEMPTS_MAX;
+    catchUp =
+        remaining.filter(_ -> !isDamaged).map(damage -> new DamagedCatchUp(damage, attempts + 1));
     stoppedBy = Optional.empty();
   }
 
@@ -295,7 +334,11 @@ public final class FederatedReplica {
   }
 
   private Committee chooseSources() {
-    return new Committee(domain, sources.choose(knownConfiguration()), host.shard());
+    return committeeOf(sources.choose(knownConfiguration()));
+  }
+
+  private Committee committeeOf(Configuration configuration) {
+    return new Committee(domain, configuration, host.shard());
   }
 
   private StateTransfer transfer(Committee committee, Now now) {
@@ -309,13 +352,13 @@ public final class FederatedReplica {
       since--;
     }
     sources.transferBegan(now);
-    var fallback = sources.fallback();
+    Optional<Integer> fallback = sources.fallback();
     return new StateTransfer(
         fallback
-            .map(change -> new Committee(domain, change.before(), host.shard()))
+            .flatMap(change -> sources.configuration(change - 1))
+            .map(this::committeeOf)
             .orElse(committee),
-        fallback.map(
-            change -> new HandoverCheck(new Committee(domain, change.after(), host.shard()), host)),
+        fallback.map(this::handoverCheck),
         since,
         host.self(),
         reader,
@@ -324,14 +367,15 @@ public final class FederatedReplica {
         now);
   }
 
-  private Optional<Configuration> configuration(int number) {
-    return number == 0
-        ? Optional.of(first)
-        : new ConfigurationLog(records).get(number).map(ProvenConfiguration::configuration);
+  /// Returns a new check that the shard has not completed the change to a logged configuration.
+  public HandoverCheck handoverCheck(int configuration) {
+    return new HandoverCheck(
+        sources.changesFrom(configuration).stream().map(this::committeeOf).toList());
   }
 
   private boolean isVoterIn(int number) {
-    return configuration(number)
+    return sources
+        .configuration(number)
         .filter(found -> found.hasVoter(host.self(), host.signer().publicKey()))
         .isPresent();
   }
@@ -355,6 +399,7 @@ public final class FederatedReplica {
   /// Drops the replies that a peer sent under a key that is now retired.
   public void forget(NodeId peer) {
     recovery.ifPresent(current -> current.forget(peer));
+    sources.forget(peer);
     running.archive().forget(peer);
     running.fastPath().notes().forget(peer);
   }
@@ -367,9 +412,16 @@ public final class FederatedReplica {
 
   /// Returns the configuration whose servers this replica needs beside the newest ones.
   public Optional<Configuration> configurationInUse() {
-    return needsState()
-        ? sources.fallback().map(StateTransferSources.Handover::before)
-        : Optional.of(agreement().committee().configuration());
+    return needsState() ? Optional.empty() : Optional.of(agreement().committee().configuration());
+  }
+
+  /// Returns the number of the oldest configuration whose departed members this replica may have to
+  /// reach. If its transfer stalls, the shard may have halted in any, and they may need this
+  /// replica's answer to resume (rule D17).
+  public int oldestConfigurationNeeded() {
+    return configurationInUse()
+        .map(Configuration::number)
+        .orElse(sources.hasStalled() ? 0 : Integer.MAX_VALUE);
   }
 
   /// Whether the replica waits for a state transfer, or is in one.
@@ -429,11 +481,21 @@ public final class FederatedReplica {
 
   /// Keeps a snapshot readable until the claim expires (rule G5).
   public void keep(Timestamp snapshot, Now now) {
+    running.horizon().keep(snapshot, now);
     running.own().keep(snapshot, now);
+  }
+
+  /// Returns the oldest timestamp at which [#state] can be read. It trails the chain's (rule D19).
+  public Timestamp horizon() {
+    return running.horizon().oldestReadable();
   }
 
   /// Whether [#state] and [#agreement] may be used to serve requests.
   public boolean isAvailable() {
+    return isRunning() && catchUp.isEmpty();
+  }
+
+  private boolean isRunning() {
     return isStarted && !isRecovering();
   }
 

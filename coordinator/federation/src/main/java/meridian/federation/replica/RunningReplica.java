@@ -2,6 +2,7 @@ package meridian.federation.replica;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.entry.LogEntry;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.PbftReplica;
@@ -45,6 +46,11 @@ final class RunningReplica {
   private final Archive archive;
   private final SlowLeaderDetector slowLeaders;
   private final Agreement agreement;
+  private final SnapshotHorizon horizon;
+
+  /// Whether the replica only applies certified blocks, since its state is damaged (rule D18).
+  private boolean isPassive;
+
   private boolean isReplaying;
 
   RunningReplica(
@@ -52,6 +58,7 @@ final class RunningReplica {
       Validator validator,
       BufferedRecords records,
       ManifestStore manifests,
+      SnapshotHorizon horizon,
       ReplicaHost host,
       MemoryBudget budget,
       FederatedReplica.Listener listener) {
@@ -66,7 +73,8 @@ final class RunningReplica {
     this.configurations = new ConfigurationLog(records);
     this.moves = new ProposedMoves(validator, records);
     this.relays = new ReceiptRelay(validator, pool, headers, host, budget);
-    this.keeper = new StateFlusher(validator, manifests, host, budget.unflushed());
+    this.horizon = horizon;
+    this.keeper = new StateFlusher(validator, manifests, horizon, host, budget.unflushed());
     this.server = new StateServer(validator, records, budget.servedPieces());
     this.fastPath = new FastPath(validator, records, host);
     this.archive =
@@ -97,6 +105,12 @@ final class RunningReplica {
             budget.blocks());
   }
 
+  /// Restricts the replica to applying certified blocks. Call it before [#start].
+  void makePassive() {
+    isPassive = true;
+    validator.tolerateDamage();
+  }
+
   /// Replays the stored blocks, and returns whether the replay has finished. If a state transfer
   /// has installed a state far behind those blocks (rule D11), the replay must pause for flushes,
   /// and so takes several calls.
@@ -112,6 +126,9 @@ final class RunningReplica {
   }
 
   void receive(NodeId from, ReplicaMessage message, Now now) {
+    if (isPassive && !isHandledWithoutState(message)) {
+      return;
+    }
     switch (message) {
       case ReplicaMessage.Consensus(_, AgreementMessage.FetchChain _),
           ReplicaMessage.Archival(_, ArchiveMessage.Fetch _)
@@ -134,7 +151,19 @@ final class RunningReplica {
     }
   }
 
+  private static boolean isHandledWithoutState(ReplicaMessage message) {
+    return message instanceof ReplicaMessage.Archival
+        || message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status _)
+        || message instanceof ReplicaMessage.Consensus(_, AgreementMessage.FetchChain _)
+        || message instanceof ReplicaMessage.Consensus(_, AgreementMessage.ChainReply _);
+  }
+
   void advance(Now now) {
+    if (isPassive) {
+      agreement.catchUp(now);
+      keeper.tick(server.collectionLimit(), now);
+      return;
+    }
     pool.dropExpired(now);
     own.send(agreement, now, sent -> fastPath.submitted(sent, agreement.leader()));
     slowLeaders.tick(agreement, now);
@@ -149,9 +178,18 @@ final class RunningReplica {
   /// Asks the shard to log a checkpoint from which to repair the state (rule D15).
   void requestCheckpoint(Now now) {
     Timestamp issued = host.clock();
-    if (own.submit(new Request.Retain(issued, Timestamp.ZERO, true), now).isEmpty()) {
-      keeper.awaitCheckpoint(issued, now);
+    var request = new Request.Retain(issued, Timestamp.ZERO, true);
+    if (isPassive) {
+      host.submit(agreement.committee(), request);
+    } else if (own.submit(request, now).isPresent()) {
+      return;
     }
+    keeper.awaitCheckpoint(issued, now);
+  }
+
+  /// Makes the applied state the checkpoint of a repair. Peers have it while it is recent.
+  void freeze() {
+    keeper.freezeApplied();
   }
 
   Optional<CorruptRecord> damageFoundByPeers() {
@@ -163,7 +201,8 @@ final class RunningReplica {
   }
 
   void submit(ConfigurationChange change, Now now) {
-    if (validator.eligibility(change) == Eligibility.READY
+    if (!isPassive
+        && validator.eligibility(change) == Eligibility.READY
         && pool.find(change.id()).isEmpty()
         && validator.admission().admits(change)) {
       moves.admitted(change);
@@ -185,7 +224,7 @@ final class RunningReplica {
   }
 
   private void apply(CommittedBlock committed, ChainHead head) {
-    BlockEffects effects = validator.apply(head, entry -> listener.applied(entry, host.out()));
+    BlockEffects effects = validator.apply(head, this::report);
     headers.append(head);
     moves.applied(committed.block());
     if (head.header().endsConfiguration()) {
@@ -196,7 +235,18 @@ final class RunningReplica {
     fastPath.applied();
     relays.applied(committed, effects);
     server.applied(effects, host.now());
+    horizon.applied(validator.state(), host.now());
     keeper.applied(head.header(), effects);
+  }
+
+  private void report(LogEntry entry) {
+    if (!isPassive) {
+      listener.applied(entry, host.out());
+    }
+  }
+
+  SnapshotHorizon horizon() {
+    return horizon;
   }
 
   ProposedMoves moves() {

@@ -1,14 +1,17 @@
 package meridian.federation.replica;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.federation.agreement.ShardMemoryUsage;
 import meridian.federation.block.Header;
 import meridian.federation.transfer.GarbageCollectionLimit;
 import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
+import meridian.federation.transfer.RangeRepair;
 import meridian.federation.validate.BlockEffects;
 import meridian.federation.validate.SettlementProgress;
 import meridian.federation.validate.Validator;
+import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.node.Now;
 import meridian.state.ShardState;
@@ -26,12 +29,13 @@ final class StateFlusher {
   private static final long FORGET_MICROS = 50_000;
   private static final long AT_ONCE = 0;
 
-  /// The state after the block that has logged this replica's checkpoint. It is not stored yet.
+  /// The state at the checkpoint of a repair. It is not stored yet.
   record Frozen(Timestamp checkpoint, Manifest manifest, StateFlush flush) {}
 
   private final Validator validator;
   private final ShardState state;
   private final ManifestStore manifests;
+  private final SnapshotHorizon horizon;
   private final ReplicaHost host;
   private final SettledOutcomeCollector outcomes;
   private final ShardMemoryUsage serverUsage;
@@ -49,12 +53,14 @@ final class StateFlusher {
   StateFlusher(
       Validator validator,
       ManifestStore manifests,
+      SnapshotHorizon horizon,
       ReplicaHost host,
       ShardMemoryUsage serverUsage) {
     this.serverUsage = serverUsage;
     this.validator = validator;
     this.state = validator.state();
     this.manifests = manifests;
+    this.horizon = horizon;
     this.host = host;
     this.outcomes = new SettledOutcomeCollector(state.versions());
     this.flushedSlot = state.slot();
@@ -66,18 +72,29 @@ final class StateFlusher {
     Optional<Timestamp> checkpoint =
         Optional.ofNullable(effects.checkpoints().get(host.self()))
             .filter(id -> awaited.filter(first -> !id.isBefore(first)).isPresent());
-    if (checkpoint.isPresent() && frozen.isEmpty() && !host.isFlushing()) {
-      ShardMetadata tables = state.tables();
-      frozen =
-          Optional.of(
-              new Frozen(
-                  checkpoint.get(),
-                  new Manifest(tables, validator.applied()),
-                  state.versions().flush(tables)));
-    }
+    checkpoint.ifPresent(this::freeze);
     if (header.endsConfiguration()) {
       flushAtMicros = AT_ONCE; // A state transfer uses the stored configuration's peers.
     }
+  }
+
+  /// Freezes the applied state, under the name by which peers offer it while it is recent.
+  void freezeApplied() {
+    freeze(RangeRepair.checkpointOf(new Manifest(state.tables(), validator.applied())));
+  }
+
+  private void freeze(Timestamp checkpoint) {
+    if (frozen.isEmpty() && !host.isFlushing()) {
+      ShardMetadata tables = state.tables();
+      var manifest = new Manifest(tables, validator.applied());
+      frozen = Optional.of(new Frozen(checkpoint, manifest, flush(tables)));
+    }
+  }
+
+  private StateFlush flush(ShardMetadata tables) {
+    StateFlush flush = state.versions().flush(tables);
+    List<Key> lost = validator.takeLostKeys();
+    return lost.isEmpty() ? flush : flush.with(new StateFlush.Effect.Loses(lost, tables.ctsMax()));
   }
 
   /// Freezes the state at this replica's next checkpoint, unless a flush is in progress then. The
@@ -134,8 +151,8 @@ final class StateFlusher {
       flushingBytes = unflushedBytes();
       ShardMetadata tables = state.tables();
       manifests.save(new Manifest(tables, validator.applied()), flushedSlot);
-      long horizonSlot = limit.horizonSlot();
-      host.flush(state.versions().flush(ManifestStore.withHorizonSlot(tables, horizonSlot)));
+      long horizonSlot = horizon.advance(limit.horizonSlot(), now);
+      host.flush(flush(ManifestStore.withHorizonSlot(tables, horizonSlot)));
       flushedSlot = tables.slot();
       computedBytes = 0;
       flushAtMicros = now.monotonicMicros() + FLUSH_MICROS;

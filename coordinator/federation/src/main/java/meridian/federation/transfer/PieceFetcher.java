@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.federation.membership.Committee;
 import meridian.ledger.format.Decoder;
+import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -79,7 +80,7 @@ final class PieceFetcher {
     for (var body : bodies.entrySet()) {
       Hash hash = Objects.requireNonNull(hashes.get(body.getKey()));
       if (Collections.frequency(hashes.values(), hash) >= weakQuorum
-          && handover.map(check -> check.confirms(query, hash, now)).orElse(true)) {
+          && handover.map(check -> confirms(check, query, hash, now)).orElse(true)) {
         StatePiece piece = Decoder.decode(body.getValue().unsafeBytes(), StatePiece::read);
         dropBodies();
         isDelivered = true;
@@ -91,6 +92,13 @@ final class PieceFetcher {
       ask(query, now);
     }
     return Optional.empty();
+  }
+
+  /// Returns whether the check has succeeded since f + 1 peers named this hash.
+  private boolean confirms(HandoverCheck check, Query piece, Hash hash, Now now) {
+    Hash subject = Hash.of(Encoder.encode(piece::write), hash.bytes());
+    check.inquire(subject, now, (peer, question) -> environment.ask(peer, question, false));
+    return check.isConfirmed();
   }
 
   private void dropBodies() {

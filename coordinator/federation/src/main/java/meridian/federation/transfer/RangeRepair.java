@@ -89,12 +89,30 @@ public final class RangeRepair extends StateRecovery {
   /// Chooses the last damage. A piece extends beyond it, and a peer that is damaged there cannot
   /// confirm it. Replicas that began with their first damage could all wait for each other.
   private Optional<Rest> takeLast() {
-    Optional<Rest> last =
+    List<StateExtent> all =
         Stream.concat(found.stream(), reader.damage(shard).stream().map(CorruptRecord::extent))
+            .toList();
+    Optional<Rest> last =
+        all.stream()
             .map(Rest::of)
-            .reduce((a, b) -> a.from().isBefore(b.from()) ? b : a);
+            .reduce((a, b) -> a.from().isBefore(b.from()) ? b : a)
+            .map(latest -> Rest.of(widest(latest.extent(), all)));
     found = found.filter(extent -> !extent.equals(last.orElseThrow().extent()));
     return last;
+  }
+
+  /// Returns the damage that encloses an extent. The lost counters in a damaged block (rule D18)
+  /// would otherwise take a piece each.
+  private static StateExtent widest(StateExtent extent, List<StateExtent> all) {
+    StateExtent widest = extent;
+    for (StateExtent other : all) {
+      if (widest instanceof StateExtent.Versions(RowSpan inner)
+          && other instanceof StateExtent.Versions(RowSpan outer)
+          && outer.hull(inner).equals(outer)) {
+        widest = other;
+      }
+    }
+    return widest;
   }
 
   /// Replaces all that lies between a piece's query and the next, and returns that extent.

@@ -279,12 +279,17 @@ final class SpeculativeState {
   }
 
   /// Applies the oldest unapplied block to the shard's state.
-  Executed apply(Consumer<LogEntry> observer) {
+  Executed apply(Consumer<LogEntry> observer, Optional<LostCounters> lost) {
     Executed block = unapplied.remove();
     live.stateChanged();
     for (LogEntry entry : block.effects.log()) {
       Optional<TxnPart> settled = state.settledBy(entry.command());
-      state.apply(entry, tail::effects);
+      state.apply(
+          entry,
+          txn ->
+              lost.isPresent()
+                  ? lost.get().knownEffects(entry.command(), tail.effects(txn))
+                  : tail.effects(txn));
       tail.applied(entry);
       settled.ifPresent(part -> tail.settled(part, entry.slot()));
       observer.accept(entry);

@@ -1,5 +1,6 @@
 package meridian.federation.validate;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.entry.Decision;
@@ -15,6 +16,7 @@ import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.SigningDomain;
 import meridian.ledger.format.InvalidChain;
+import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.state.ShardState;
@@ -32,6 +34,7 @@ public final class Validator {
   private SubmissionVerifier admission;
   private SettlementProgress settlement;
   private SpeculativeState tip;
+  private Optional<LostCounters> lost = Optional.empty();
 
   /// @param applied the validator's state as of the same block as `state`
   public Validator(
@@ -119,6 +122,17 @@ public final class Validator {
     tip.end();
   }
 
+  /// Makes additions to damaged values lose their keys instead of failing. From then on, the state
+  /// must not be read, and no block must be validated (rule D18).
+  public void tolerateDamage() {
+    lost = Optional.of(new LostCounters(state));
+  }
+
+  /// Returns and clears the keys that the next flush must mark as damaged.
+  public List<Key> takeLostKeys() {
+    return lost.map(LostCounters::takeUnmarked).orElse(List.of());
+  }
+
   /// Discards all blocks that are not applied.
   public void rewind() {
     tip = new SpeculativeState(state, index, applied, admission);
@@ -129,7 +143,7 @@ public final class Validator {
   /// @param head the chain head after that block
   /// @param observer called right after each command is applied to the state
   public BlockEffects apply(ChainHead head, Consumer<LogEntry> observer) {
-    SpeculativeState.Executed block = tip.apply(observer);
+    SpeculativeState.Executed block = tip.apply(observer, lost);
     admission = block.admission();
     settlement = block.settlement();
     applied =

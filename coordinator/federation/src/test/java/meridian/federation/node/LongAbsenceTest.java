@@ -3,6 +3,7 @@ package meridian.federation.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,6 +15,8 @@ import meridian.federation.block.CommitProof;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Phase;
 import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.entry.Rekey;
+import meridian.federation.entry.Submission;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.TestFederation;
@@ -22,11 +25,12 @@ import meridian.federation.replica.ReplicaMessage;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
 import meridian.federation.validate.TestParts;
+import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Hash;
 import meridian.model.Message;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.node.Now;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,27 +132,141 @@ class LongAbsenceTest extends MembershipSchedules {
     federation.put(5, "new", "a");
   }
 
+  /// Only real peer ports show that a newcomer must connect to the member that it replaces.
   @Test
-  void noSecondMemberMayLeaveWhileAShardHasLongMissedTheFirst() {
-    federation.drop((_, message) -> isForS1(message));
-    federation.add(newcomer(5));
-    Configuration current = changeMembers(1, 3, 4, 5);
-    assertEquals(Optional.empty(), objection(current, 1, 3, 5, 6));
-    outlastTrust();
-    assertTrue(objection(current, 1, 3, 5, 6).orElseThrow().contains("s1 is still in"));
-    assertEquals(Optional.empty(), objection(current, 1, 3, 4, 5, 6));
-    federation.drop((_, _) -> false);
-    awaitState(5, 20);
-    federation.put(5, "new", "a");
-    assertEquals(Optional.empty(), objection(current, 1, 3, 5, 6));
+  void aDepartingMemberLearnsFromANewcomerThatItsShardHasHalted() {
+    haltWithPeerPorts();
+    Configuration current = replace(5, 1, 3, 4, 5);
+    resumeWithout(4, current, 2);
+    assertServes(5);
   }
 
-  private Optional<String> objection(Configuration current, Integer... members) {
-    return federation
-        .node(1)
-        .prematureRetirement(
-            current.successor(Stream.of(members).map(TestFederation::member).toList()),
-            new Now(0, 1_000 * federation.now().millis()));
+  @Test
+  void aShardResumesAfterTwoReplacementsBesideASilentMember() {
+    haltWithPeerPorts();
+    replace(5, 1, 3, 4, 5);
+    Configuration current = replace(6, 1, 3, 5, 6);
+    resumeWithout(3, current, 2, 4);
+    assertServes(6);
+  }
+
+  @Test
+  void aShardResumesAfterAReplacementAndAKeyChange() {
+    haltWithPeerPorts();
+    replace(5, 1, 3, 4, 5);
+    federation.setSeed(new NodeId(4), federation.node(1).configuration());
+    federation.replaceDisk(4, TestFederation.signer(14));
+    var change = (Rekey) Decoder.decode(rekey(4).unsafeBytes(), Submission::read);
+    for (int seconds = 0; seconds < 8; seconds++) {
+      federation.submit(1, List.of(change));
+      federation.run(1_000);
+    }
+    Configuration current = federation.node(1).configuration();
+    assertEquals(2, current.number());
+    outlastTrust();
+    resume(current, 2);
+    assertServes(4);
+  }
+
+  /// Server 1 has missed the first switch. Of the newest members, only server 5 has the state.
+  @Test
+  void aReplicaThatIsLeftBehindBetweenTwoReplacementsFetchesTheState() {
+    federation.drop((to, message) -> to.number() == 1 && isForS1(message));
+    federation.add(newcomer(5));
+    changeMembers(1, 3, 4, 5);
+    awaitState(5, 30);
+    federation.put(5, "new", "a");
+    federation.drop((_, message) -> isForS1(message));
+    Configuration current = replace(6, 1, 3, 5, 6);
+    federation.machine(2).crash();
+    resumeWithout(3, current, 4);
+    awaitState(6, 120);
+    assertEquals(List.of("new"), federation.get(1, "a"));
+  }
+
+  /// The shard has completed both switches without server 1, and the departed keys have leaked.
+  @Test
+  void departedMembersCannotFeignAHaltBeforeTwoReplacements() {
+    federation.drop((to, message) -> to.number() == 1 && isForS1(message));
+    replace(5, 1, 3, 4, 5);
+    awaitState(5, 30);
+    replace(6, 1, 3, 5, 6);
+    awaitState(6, 30);
+    outlastTrust();
+    for (int liar : List.of(3, 4)) {
+      for (int change : List.of(2, 1)) {
+        var halted = PieceReply.answer(new Query.StillBefore(change, Hash.of()), true);
+        deliver(liar, 1, new ReplicaMessage.StateReply(TestParts.S1, halted));
+      }
+    }
+    long height = replica(1).appliedHeight();
+    CommittedBlock block = forgeAfter(replica(1).agreement().applied(), Optional.empty());
+    federation.run(10);
+    deliver(
+        4,
+        1,
+        new ReplicaMessage.Consensus(
+            TestParts.S1, new AgreementMessage.ChainReply(List.of(block))));
+    federation.run(100);
+    assertEquals(height, replica(1).appliedHeight());
+  }
+
+  @Test
+  void aPeerThatHasMissedTheLastReplacementGetsNoConfirmation() {
+    federation.drop((_, message) -> isForS1(message));
+    replace(5, 1, 3, 4, 5);
+    replace(6, 1, 3, 5, 6);
+    var question = new Query.StillBefore(1, Hash.of());
+    List<Boolean> confirmations = new ArrayList<>();
+    federation.drop(
+        (_, message) -> {
+          if (message instanceof ReplicaMessage.StateReply(_, PieceReply reply)
+              && reply.query().equals(question)) {
+            confirmations.add(!reply.isRefusal());
+          }
+          return isForS1(message);
+        });
+    for (Query query : List.of(question, new Query.StillBefore(2, Hash.of()), question)) {
+      deliver(3, 1, new ReplicaMessage.FetchState(TestParts.S1, query, false));
+      federation.run(50);
+    }
+    assertEquals(List.of(false, true), confirmations);
+  }
+
+  private void haltWithPeerPorts() {
+    federation = SimulatedFederation.withPeerPorts(START);
+    federation.put(1, "old", "a");
+    federation.drop((_, message) -> isForS1(message));
+  }
+
+  private Configuration replace(int newcomer, int... members) {
+    Configuration next = changeMembers(members);
+    federation.add(newcomer(newcomer), next);
+    federation.run(3_000);
+    return next;
+  }
+
+  private void resumeWithout(int silent, Configuration current, int... departed) {
+    outlastTrust();
+    federation.machine(silent).crash();
+    resume(current, departed);
+  }
+
+  /// Restarts each departed server with the current file and its own lines, and ends the outage.
+  private void resume(Configuration current, int... departed) {
+    for (int server : departed) {
+      var members =
+          Stream.concat(current.members().stream(), Stream.of(TestFederation.member(server)));
+      federation.restartChecked(server, current.successor(members.toList()));
+    }
+    federation.drop((_, _) -> false);
+  }
+
+  private void assertServes(int server) {
+    awaitState(server, 120);
+    federation.run(8_000);
+    assertEquals(List.of("old"), federation.get(server, "a"));
+    federation.put(server, "new", "a");
   }
 
   @Test

@@ -1,10 +1,13 @@
 package meridian.federation.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.txn.ClientMessage;
+import meridian.txn.Reading;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +55,25 @@ class SnapshotClaimTest extends MembershipSchedules {
     claim(NEWER, 1_000);
     claim(OLDER, 6_000);
     assertEquals(OLDER, loggedClaim());
+  }
+
+  /// Rule D19: the claim has expired during the outage, so only the replica keeps the snapshot.
+  @Test
+  void aSnapshotIsReadBelowTheChainsHorizon() {
+    federation.put(1, "old", "a");
+    federation.run(500);
+    Timestamp snapshot = federation.now();
+    federation.run(100);
+    federation.put(1, "new", "a");
+    claim(snapshot, 500);
+    for (long outageMillis : List.of(11_000L, 200_000L)) {
+      federation.skip(outageMillis);
+      federation.run(1_500);
+    }
+    assertTrue(snapshot.isBefore(replica(SERVER).state().horizon()));
+    assertEquals(
+        List.of("old"),
+        SimulatedFederation.values(federation.read(SERVER, Reading.Mode.NEAREST, snapshot, "a")));
   }
 
   private void restart() {

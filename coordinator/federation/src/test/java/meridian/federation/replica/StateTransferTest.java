@@ -24,11 +24,14 @@ import meridian.federation.transfer.Query;
 import meridian.federation.transfer.RangeRepair;
 import meridian.ledger.format.Hash;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.storage.RowSpan;
+import meridian.storage.StateExtent;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.records.BufferedRecords;
@@ -241,8 +244,10 @@ class StateTransferTest {
     net.skip(6_000);
     assertTrue(net.replica(1, S1).state().horizonSlot() > horizon);
     assertEquals(kept, net.replica(1, S1).state().versions().asOf(A, before));
-    net.skip(31_000);
-    net.skip(6_000);
+    net.drops = _ -> false;
+    for (int i = 0; i < 6; i++) {
+      net.skip(10_000); // After a longer pause, a replica would wait for its readers (rule D19).
+    }
     assertEquals(Optional.empty(), net.replica(1, S1).state().versions().asOf(A, before));
   }
 
@@ -261,7 +266,7 @@ class StateTransferTest {
   }
 
   @Test
-  void aStoppedReplicaTransfersIfItsStateIsNoLongerRecent() {
+  void aStoppedReplicaIsRepairedAfterItsPeersHaveRestarted() {
     stopAtDamage();
     net.skip(6_000);
     net.site(1, S1).restart();
@@ -269,8 +274,85 @@ class StateTransferTest {
     net.drops = _ -> false;
     net.run(500);
     countFor(5_000);
+    assertRepairedByRange();
+  }
+
+  /// Meanwhile the peers collect the counter's damaged version, and overwrite another counter.
+  @Test
+  void aReplicaThatNeedsDamagedDataAfterALongAbsenceIsRepaired() {
+    Key other = Key.utf8("a1");
+    write(new Write.Add(other, 1));
+    net.skip(6_000);
+    net.drops = packet -> packet.to() == 4 || packet.from() == 4;
+    net.run(3_000);
+    for (int round = 0; round < 8; round++) {
+      countFor(100);
+      write(round == 4 ? new Write.Put(other, Value.number(10)) : new Write.Add(other, 1));
+      net.skip(31_000);
+    }
+    assertTrue(site.disk.corruptVersion(S1, A, new Random(1)));
+    assertTrue(site.disk.corruptVersion(S1, other, new Random(1)));
+    site.restart();
+    net.drops = _ -> false;
+    net.run(1_000);
+    countFor(7_000);
+    assertRepairedByRange();
+    assertEquals(13, number(site.replica.state(), "a1"));
+  }
+
+  /// The shard cannot log a checkpoint, since it needs the damaged replica for a quorum.
+  @Test
+  void aShardThatNeedsAStoppedReplicaRepairsIt() {
+    stopAtDamage();
+    net.skip(6_000);
+    net.site(1, S1).restart();
+    net.site(2, S1).restart();
+    net.drops = packet -> packet.to() == 3 || packet.from() == 3;
+    net.run(8_000);
+    assertTrue(site.replica.isAvailable());
+    assertEquals(count, number(site.replica.state(), "a"));
+    assertFalse(hasFetchedManifest());
+  }
+
+  /// Damage that a scrub has not confirmed can be transient, so the old value may become readable.
+  @Test
+  void aSkippedAdditionLeavesItsKeyUnreadableAcrossARestart() {
+    stopAtDamage();
+    net.skip(6_000);
+    net.site(1, S1).restart();
+    net.site(2, S1).restart();
+    net.drops = packet -> packet.message() instanceof ReplicaMessage.Submit && packet.from() == 4;
+    net.run(3_000);
+    assertFalse(site.replica.isAvailable());
+    net.drops = packet -> packet.to() == 4;
+    net.run(6_000);
+    site.restart();
+    assertTrue(site.replica.appliedHeight() > 0);
+    assertTrue(
+        site.disk.openState().damage(S1).stream()
+            .anyMatch(
+                damage ->
+                    damage
+                        .extent()
+                        .equals(new StateExtent.Versions(RowSpan.of(KeyRange.point(A))))));
+  }
+
+  @Test
+  void aReplicaThatCannotBeRepairedTransfersTheState() {
+    stopAtDamage();
+    net.drops = packet -> asksForVersions(packet) && !hasFetchedManifest();
+    for (int round = 0; round < 40 && !hasFetchedManifest(); round++) {
+      net.skip(7_000);
+    }
+    countFor(7_000);
     assertRestored();
     assertTrue(hasFetchedManifest());
+  }
+
+  private void assertRepairedByRange() {
+    assertRestored();
+    assertFalse(hasFetchedManifest());
+    assertEquals(List.of(), site.disk.findDamage());
   }
 
   /// Damages a key and an outcome that no later transaction needs.

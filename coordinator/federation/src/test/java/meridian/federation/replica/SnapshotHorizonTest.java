@@ -1,0 +1,118 @@
+package meridian.federation.replica;
+
+import static meridian.federation.validate.TestParts.S1;
+import static meridian.federation.validate.TestParts.increment;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.storage.Version;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Rule D19: a replica keeps its readers' snapshots, although the chain logs none of their claims.
+@Tag("slow")
+class SnapshotHorizonTest {
+  private static final Key A = Key.utf8("a");
+
+  private final TestReplicas net = new TestReplicas(List.of(S1));
+  private final TestReplicas.Site site = net.site(4, S1);
+  private Timestamp snapshot;
+
+  @BeforeEach
+  void overwriteASnapshot() {
+    count();
+    snapshot = site.replica.state().ctsMax();
+    count();
+  }
+
+  @Test
+  void aSnapshotIsKeptUntilItsReaderHasFinished() {
+    pass(20, true);
+    assertKept();
+    pass(6, false);
+    assertTrue(snapshot.isBefore(site.replica.horizon()));
+    assertEquals(Optional.empty(), site.replica.state().versions().asOf(A, snapshot));
+  }
+
+  @Test
+  void aRestartedReplicaWaitsForItsReaders() {
+    pass(20, true);
+    site.restart();
+    assertKept();
+    pass(3, false);
+    pass(6, true);
+    assertKept();
+  }
+
+  @Test
+  void aSnapshotOutlastsAPauseOfAllServers() {
+    pass(20, true);
+    net.skip(100_000);
+    pass(2, false);
+    pass(6, true);
+    assertKept();
+  }
+
+  @Test
+  void aSnapshotOutlastsAnOutageOfItsServer() {
+    net.drops = packet -> packet.from() == 4 || packet.to() == 4;
+    net.run(3_000);
+    pass(20, false);
+    site.restart();
+    net.drops = _ -> false;
+    net.run(2_000);
+    pass(6, true);
+    assertKept();
+  }
+
+  /// A busy shard keeps no recent states that would delay the collection (rule D16).
+  @Test
+  void theClaimOfASnapshotThatWasJustOpenedHasTimeToArrive() {
+    while (!snapshot.isBefore(site.replica.state().horizon())) {
+      pass(1, false);
+    }
+    var horizon = site.replica.snapshotHorizon();
+    assertEquals(0, horizon.advance(Long.MAX_VALUE, net.now()));
+    pass(2, false);
+    pass(6, true);
+    assertKept();
+  }
+
+  @Test
+  void aReaderHoldsTheHorizonForADayAtMost() {
+    pass(20, true);
+    net.skip(25 * 3_600_000L);
+    pass(5, true);
+    assertTrue(snapshot.isBefore(site.replica.horizon()));
+  }
+
+  private void count() {
+    net.submit(increment(net.id(1), "a"));
+    net.run(50);
+  }
+
+  /// Lets periods of 10 s pass, before each of which the reader may renew its claim.
+  private void pass(int periods, boolean renews) {
+    for (int i = 0; i < periods; i++) {
+      if (renews) {
+        site.replica.snapshotHorizon().keep(snapshot, net.now());
+      }
+      net.skip(9_600);
+    }
+  }
+
+  private void assertKept() {
+    assertTrue(snapshot.isBefore(site.replica.state().horizon()));
+    assertFalse(snapshot.isBefore(site.replica.horizon()));
+    assertEquals(
+        Optional.of(Value.number(1)),
+        site.replica.state().versions().asOf(A, snapshot).flatMap(Version::value));
+  }
+}
