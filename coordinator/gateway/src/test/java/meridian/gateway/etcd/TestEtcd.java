@@ -53,7 +53,12 @@ public final class TestEtcd implements AutoCloseable {
 
   /// Returns a new client. It ends with this cluster at the latest.
   public TestClient connect(int gateway) {
-    return new TestClient(vertx, port(gateway));
+    return connectTo(port(gateway));
+  }
+
+  /// Like [#connect], for another server on loopback.
+  public TestClient connectTo(int port) {
+    return new TestClient(vertx, port);
   }
 
   @Override

@@ -1,17 +1,17 @@
 package meridian.gateway.etcd.kv;
 
 import dev.meridian.etcd.KeyValue;
-import meridian.gateway.etcd.call.Call;
+import java.util.function.LongConsumer;
 
 /// Counts the keys and values that a request keeps for its response against the gateway's memory.
 final class HeldRows {
   private static final int OVERHEAD_BYTES = 200;
 
-  private final Call call;
+  private final LongConsumer memory;
   private long bytes;
 
-  HeldRows(Call call) {
-    this.call = call;
+  HeldRows(LongConsumer memory) {
+    this.memory = memory;
   }
 
   KeyValue add(KeyValue kv) {
@@ -29,7 +29,7 @@ final class HeldRows {
   }
 
   private void change(long more) {
-    call.charge(more);
+    memory.accept(more);
     bytes += more;
   }
 

@@ -120,7 +120,7 @@ public final class KeyValueService {
   private ResponseOp run(RequestOp request, Call call) {
     Footprint footprint = check(request);
     Revisions revisions = call.database().revisions();
-    var held = new HeldRows(call);
+    var held = new HeldRows(call::charge);
     if (request.getRequestRange().getRevision() > 0) {
       AtRevision<RangeReader> past = readAt(request.getRequestRange(), revisions, held);
       RangeResponse.Builder response = past.value().response(past.revision());
@@ -161,7 +161,7 @@ public final class KeyValueService {
         || !rights.hasCheckedLeases(call, footprint)) {
       return false;
     }
-    var held = new HeldRows(call);
+    var held = new HeldRows(call::charge);
     Body<Draft> body =
         (attempt, then) ->
             attempt.getAll(

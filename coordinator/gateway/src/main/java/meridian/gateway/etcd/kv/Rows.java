@@ -9,7 +9,7 @@ import meridian.model.Value;
 import meridian.txn.Entry;
 
 /// The stored rows as one attempt sees them, including its own writes.
-sealed interface Rows permits TransactionRows, PrefetchedRows {
+interface Rows {
   Optional<Entry> get(Key key);
 
   /// Passes the rows of a range to a visitor, for as long as it returns true.
