@@ -71,6 +71,8 @@ class ConfigurationPageTest {
       postgres-connections | limit of PostgreSQL connections
       http | `HOST:PORT` of the gateway for the key-value API
       http-origin | web origins that may call the key-value API: `[https://app.example.com]`
+      etcd | `HOST:PORT` of the gateway for etcd's v3 API
+      etcd-advertise | that gateway's URL in etcd's member list: `https://gw1.example.com:2379`
       gateway-tls | the gateway's certificates, written like `tls`
       gateway-heap | heap of the gateway process
       gateway-health | address of the gateway's probes and metrics

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdDifferentialTest {
   private static final int REQUESTS = Integer.getInteger("etcd.requests", 3_000);
   private static final long SEED = Long.getLong("etcd.seed", 1);
+  private static final int DIFFERENCES_MAX = 5;
   private static final ByteString ZERO = bytes("\0");
   private static final ByteString SENTINEL = bytes("s");
   private static final Comparator<ByteString> BYTES =
@@ -57,6 +58,7 @@ class EtcdDifferentialTest {
 
   private final NavigableMap<Long, Long> realRevisions = new TreeMap<>(Map.of(0L, 0L));
   private final Map<String, Integer> outcomes = new TreeMap<>();
+  private final List<String> differences = new ArrayList<>();
   private long highestHeader;
   private TestClient real;
   private TestClient ours;
@@ -94,6 +96,7 @@ class EtcdDifferentialTest {
       }
       compareEvents();
     }
+    assertEquals(List.of(), differences);
     System.out.println(outcomes);
     assertTrue(outcomes.get("event") > REQUESTS / 10, outcomes::toString);
     assertTrue(outcomes.get("KV/Txn") > REQUESTS / 10, outcomes::toString);
@@ -122,12 +125,21 @@ class EtcdDifferentialTest {
     Object actual = answer(ours, request, translated);
     if (expected instanceof Message theirs && actual instanceof Message response) {
       learn(revisionOf(theirs), revisionOf(response), context);
-      assertEquals(mapped(theirs, same -> same, same -> same), toReal(response), context);
+      expect(mapped(theirs, same -> same, same -> same), toReal(response), context);
       outcomes.merge(request.method(), 1, Integer::sum);
     } else {
-      assertEquals(expected, actual, context);
+      expect(expected, actual, context);
       outcomes.merge(expected.toString(), 1, Integer::sum);
     }
+  }
+
+  private void expect(Object expected, Object actual, Supplier<String> context) {
+    if (!expected.equals(actual)) {
+      String difference =
+          "%s%netcd: %.3000s%nours: %.3000s".formatted(context.get(), expected, actual);
+      differences.add(difference.replaceAll("\\s+", " "));
+    }
+    assertTrue(differences.size() < DIFFERENCES_MAX, () -> String.join("\n", differences));
   }
 
   /// Returns the response, or the error as a text.
@@ -171,7 +183,7 @@ class EtcdDifferentialTest {
     expected.sort(
         Comparator.comparingLong((Event event) -> event.getKv().getModRevision())
             .thenComparing(event -> event.getKv().getKey(), BYTES));
-    assertEquals(expected, actual, () -> "seed " + SEED);
+    assertEquals(expected, actual, () -> "seed " + SEED + ", after " + differences);
     outcomes.merge("event", expected.size(), Integer::sum);
   }
 

@@ -174,6 +174,9 @@ class EtcdServerTest {
             EtcdException.class,
             () -> first.put(put.setValue(ByteString.copyFrom(new byte[3 << 20]))));
     assertEquals(GrpcStatus.RESOURCE_EXHAUSTED, huge.status());
+    fails(
+        EtcdError.REQUEST_TOO_LARGE,
+        () -> first.put(put.setValue(ByteString.copyFrom(new byte[17 << 20]))));
     var cut =
         first
             .open("KV/Put", RangeResponse.getDefaultInstance())
@@ -188,6 +191,9 @@ class EtcdServerTest {
         assertThrows(EtcdException.class, () -> first.txn(txn))
             .text()
             .contains("the limit is 4000"));
+    // etcd 3.5 crashes on this, and later releases refuse it.
+    var unsortable = RangeRequest.newBuilder().setKey(bytes("big")).setSortTargetValue(9);
+    fails(EtcdError.INVALID_SORT_OPTION, () -> first.range(unsortable));
     assertEquals(largest, second.get("big").getKvs(0).getValue());
     assertEquals(0, first.get("k".repeat(9_000)).getCount());
   }

@@ -3,6 +3,7 @@ package meridian.gateway.etcd.call;
 import io.vertx.grpc.common.GrpcStatus;
 import java.lang.System.Logger.Level;
 import meridian.client.MeridianException;
+import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
 import meridian.model.ErrorReason;
@@ -29,6 +30,9 @@ public final class EtcdException extends RuntimeException {
       case RevisionUnavailable missing ->
           (missing.isCompacted() ? EtcdError.COMPACTED : EtcdError.FUTURE_REVISION).exception();
       case UnknownOutcomeException _ -> EtcdError.TIMED_OUT.exception();
+      // The time ran out between attempts, for example during a split. Nothing is compacted.
+      case RetriableException late when late.errorReason() == ErrorReason.SNAPSHOT_TOO_OLD ->
+          EtcdError.TIMED_OUT.exception();
       case MeridianException known -> of(known.errorReason(), known);
       case InvalidRequest refused -> of(refused.reason(), refused);
       case LoginFailure login -> of(login.reason(), login);

@@ -23,7 +23,7 @@ final class HeldRows {
     change(-sizeOf(kv));
   }
 
-  /// Forgets the rows of an attempt that has failed.
+  /// Gives back the memory of all rows.
   void clear() {
     change(-bytes);
   }

@@ -118,9 +118,17 @@ public final class KeyValueService {
   }
 
   private ResponseOp run(RequestOp request, Call call) {
+    var held = new HeldRows(call::charge);
+    try {
+      return run(request, call, held);
+    } finally {
+      held.clear(); // From here on, the encoded response counts instead.
+    }
+  }
+
+  private ResponseOp run(RequestOp request, Call call, HeldRows held) {
     Footprint footprint = check(request);
     Revisions revisions = call.database().revisions();
-    var held = new HeldRows(call::charge);
     if (request.getRequestRange().getRevision() > 0) {
       AtRevision<RangeReader> past = readAt(request.getRequestRange(), revisions, held);
       RangeResponse.Builder response = past.value().response(past.revision());

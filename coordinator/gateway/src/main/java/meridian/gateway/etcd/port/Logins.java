@@ -16,7 +16,6 @@ import meridian.gateway.access.CallerConnectionPool.Lease;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.LoginFailure;
 import meridian.gateway.etcd.call.Call;
-import meridian.gateway.etcd.call.Connections;
 import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.Methods;
 import meridian.model.AccessChange;
@@ -25,7 +24,7 @@ import meridian.model.EtcdSpace;
 import meridian.model.RefusalDetail;
 
 /// Logs callers in to the cluster, and serves etcd's `Auth` service. Thread-safe.
-public final class Logins implements Connections {
+public final class Logins {
   private static final int LENDERS_MAX = 16;
 
   private final CallerConnectionPool pool;
@@ -56,14 +55,9 @@ public final class Logins implements Connections {
   /// Blocks if the caller is new.
   Lease lease(Caller caller) {
     caller.checkToken();
-    try {
-      Lease lease = pool.lease(caller.credentials(), caller.address());
-      remember(caller);
-      return lease;
-    } catch (LoginFailure failure) {
-      boolean lacksName = isRejection(failure) && caller.credentials().login().isEmpty();
-      throw lacksName ? EtcdError.USER_EMPTY.exception() : failure;
-    }
+    Lease lease = pool.lease(caller.credentials(), caller.address());
+    remember(caller);
+    return lease;
   }
 
   private AuthenticateResponse authenticate(AuthenticateRequest request, Call call) {
@@ -115,7 +109,10 @@ public final class Logins implements Connections {
     return failure.reason() == ErrorReason.UNAUTHENTICATED;
   }
 
-  @Override
+  /// Runs work that no caller has asked for. A gateway has no rights of its own, so it tries the
+  /// connections of its recent callers until one is not denied.
+  ///
+  /// @return false if none has the rights
   public boolean borrow(Consumer<Database> work) {
     for (Caller lender : lenders()) {
       try (Lease lease = pool.lease(lender.credentials(), lender.address())) {

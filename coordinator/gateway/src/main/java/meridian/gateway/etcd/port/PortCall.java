@@ -214,13 +214,15 @@ final class PortCall implements Call, Responses<Message> {
   }
 
   private void end(Optional<EtcdException> failure) {
+    boolean isLoggedOut = failure.filter(why -> why.is(EtcdError.INVALID_AUTH_TOKEN)).isPresent();
+    boolean lacksName = isLoggedOut && caller.credentials().login().isEmpty();
     onLoop(
         () -> {
-          if (failure.filter(why -> why.is(EtcdError.INVALID_AUTH_TOKEN)).isPresent()) {
+          if (isLoggedOut) {
             currentLease().ifPresent(Lease::invalidate);
           }
           markEnded();
-          queue.end(failure);
+          queue.end(lacksName ? Optional.of(EtcdError.USER_EMPTY.exception()) : failure);
         });
   }
 

@@ -18,6 +18,8 @@ import meridian.gateway.etcd.cluster.ClusterService;
 import meridian.gateway.http.HttpPort;
 import meridian.gateway.http.PortLoop;
 import meridian.gateway.http.RequestBodyReader;
+import meridian.model.ErrorReason;
+import meridian.txn.InvalidRequest;
 
 /// Admits and starts the calls of one event loop. Confined to that loop.
 final class Router implements HttpPort.Handler {
@@ -141,7 +143,17 @@ final class Router implements HttpPort.Handler {
   }
 
   private void upload(HttpServerRequest request, PortCall call, Function<byte[], Future<?>> next) {
-    call.during(uploads.read(request, call.memory()).compose(body -> next.apply(body).mapEmpty()));
+    call.during(
+        uploads
+            .read(request, call.memory())
+            .recover(Router::refusal)
+            .compose(body -> next.apply(body).mapEmpty()));
+  }
+
+  private static Future<byte[]> refusal(Throwable failure) {
+    boolean isTooLarge =
+        failure instanceof InvalidRequest refused && refused.reason() == ErrorReason.LIMIT_EXCEEDED;
+    return Future.failedFuture(isTooLarge ? EtcdError.REQUEST_TOO_LARGE.exception() : failure);
   }
 
   /// Long calls have their own limit, which leaves room for renewals and unlocks.

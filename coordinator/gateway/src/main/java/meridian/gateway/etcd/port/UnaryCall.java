@@ -1,9 +1,12 @@
 package meridian.gateway.etcd.port;
 
 import com.google.protobuf.Message;
+import dev.meridian.etcd.RangeResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Supplier;
+import meridian.gateway.etcd.call.EtcdError;
+import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.http.PortLoop;
 
@@ -27,14 +30,22 @@ record UnaryCall(PortCall call, PortLoop loop, Methods.Unary handler) {
       return result
           .future()
           .map(Supplier::get)
-          .compose(
-              response -> loop.compute(response.getSerializedSize(), () -> call.encode(response)));
+          .compose(response -> loop.compute(response.getSerializedSize(), () -> encode(response)));
     }
     return onThread(() -> request);
   }
 
   private Future<byte[]> onThread(Supplier<Message> request) {
-    return loop.onThread(() -> call.encode(handler.run().apply(request.get(), call)));
+    return loop.onThread(() -> encode(handler.run().apply(request.get(), call)));
+  }
+
+  /// Only a read may fail for lack of memory now. Anything else may have taken effect.
+  private byte[] encode(Message response) {
+    try {
+      return call.encode(response);
+    } catch (EtcdException exhausted) {
+      throw response instanceof RangeResponse ? exhausted : EtcdError.TIMED_OUT.exception();
+    }
   }
 
   private Message decode(byte[] body) {
