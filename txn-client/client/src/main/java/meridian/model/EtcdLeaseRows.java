@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Internal: the rows that store etcd's leases. Deadlines are readings of the *lease clock*, a row
-/// that counts the milliseconds during which leases could be renewed (rule EL1).
+/// that counts the milliseconds during which leases could be renewed (rule X31).
 ///
 /// A renewal leaves a lease's [#state] alone, so it does not conflict with puts that attach keys.
 public final class EtcdLeaseRows {
@@ -75,7 +75,7 @@ public final class EtcdLeaseRows {
     return ByteBuffer.wrap(row.unsafeBytes()).getLong(row.size() - Long.BYTES);
   }
 
-  /// The empty row that exists exactly while a key's value names a lease (rule EL3).
+  /// The empty row that exists exactly while a key's value names a lease (rule X33).
   ///
   /// @param stored a key below [EtcdSpace#KEYS]
   public static Key attached(long id, Key stored) {

@@ -2,7 +2,7 @@ package meridian.server.etcd;
 
 import meridian.model.EtcdLeaseRows;
 
-/// One server's count of the time that leases have used up (rule EL1). The count grows no faster
+/// One server's count of the time that leases have used up (rule X31). The count grows no faster
 /// than the monotonic clock, and is never far ahead of the stored row. So the row cannot gain more
 /// than the real time plus that lead, whoever writes it, and it stands still during an outage.
 final class LeaseClock {

@@ -17,8 +17,8 @@ import meridian.model.KeyRange;
 import meridian.txn.Entry;
 
 /// Ends the leases whose deadlines the lease clock has reached. A pass reads only the part of the
-/// index of deadlines that has become due since the last one (rule EL4).
-final class LeaseReaper {
+/// index of deadlines that has become due since the last one (rule X34).
+public final class LeaseReaper {
   private static final int LEASES_PER_TRANSACTION = 100;
 
   /// A renewal that was slower than its time to live adds a row behind the last pass.
@@ -37,7 +37,7 @@ final class LeaseReaper {
   private long fullPassClock = -1;
 
   /// @throws MeridianException if a lease that is due remains
-  void pass(Database db, long clock) {
+  public void pass(Database db, long clock) {
     boolean isFull = fullPassClock < 0 || Math.abs(clock - fullPassClock) >= FULL_PASS_MILLIS;
     KeyRange due = EtcdLeaseRows.dueBetween(isFull ? 0 : passedClock + 1, clock);
     while (!due.isEmpty()) {
@@ -85,8 +85,8 @@ final class LeaseReaper {
   }
 
   /// The transaction reads each deadline again, so a concurrent renewal either saves its lease or
-  /// finds it gone (rule EL2).
-  static void end(Database db, List<Long> ids, long clock, Duration timeout) {
+  /// finds it gone (rule X32).
+  private static void end(Database db, List<Long> ids, long clock, Duration timeout) {
     // A commit that waits for an unavailable shard would keep all its other keys locked.
     Database probing = db.withTimeout(PROBE_TIMEOUT);
     probing

@@ -29,7 +29,7 @@ public final class LeaseStore {
   private LeaseStore() {}
 
   /// Reads the lease clock, which is absent before the first grant. The read is strict, so that a
-  /// deadline counts from after its request's arrival (rule EL1). It is not part of the renewing
+  /// deadline counts from after its request's arrival (rule X31). It is not part of the renewing
   /// transaction, which would otherwise conflict with every tick.
   public static OptionalLong clock(Database db) {
     return number(db.get(EtcdLeaseRows.CLOCK, ReadOptions.STRICT));
@@ -88,7 +88,7 @@ public final class LeaseStore {
     }
   }
 
-  /// Deletes a lease with all its keys (rule EL3). The transaction must have a revision.
+  /// Deletes a lease with all its keys (rule X33). The transaction must have a revision.
   public static void end(Transaction tx, Lease lease) {
     for (List<Entry> page : tx.scan(EtcdLeaseRows.attachedTo(lease.id())).pages()) {
       for (Entry row : page) {

@@ -47,7 +47,7 @@ public final class LeaseTasks {
       return;
     }
     Database db = session();
-    // No time counts while a renewal could not commit (rule EL1).
+    // No time counts while a renewal could not commit (rule X31).
     var _ = db.afterAllCommits(EtcdLeaseRows.RENEWED);
     long millis =
         db.transaction(

@@ -27,7 +27,7 @@ import meridian.model.EtcdSpace;
 import meridian.model.KeyRange;
 
 /// The contenders for a name, as one call sees them. Each has the key `name/lease`, and the one
-/// with the lowest creation revision owns the name (rule EL5).
+/// with the lowest creation revision owns the name (rule X35).
 final class KeyQueue {
   /// The place of a contender that has become the owner.
   record Owner(ResponseHeader header, ByteString key, long createRevision) {}
@@ -48,7 +48,7 @@ final class KeyQueue {
   ///
   /// A client may repeat a call while the first still runs, and both then share a key. Each writes
   /// it, and removes it only if it is unchanged, so that neither ends the other's ownership (rule
-  /// EL6).
+  /// X36).
   ///
   /// @return empty if the key was deleted meanwhile
   Optional<Owner> acquire(long lease, ByteString value) {

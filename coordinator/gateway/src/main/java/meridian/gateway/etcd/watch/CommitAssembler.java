@@ -10,7 +10,7 @@ import meridian.model.Change;
 import meridian.model.EtcdSpace;
 import meridian.model.Timestamp;
 
-/// Turns the revisions of a native watch with old values into whole commits (rule EW1).
+/// Turns the revisions of a native watch with old values into whole commits (rule W31).
 final class CommitAssembler {
   private static final long EVENT_OVERHEAD_BYTES = 256;
 

@@ -13,7 +13,7 @@ import meridian.model.KeyRange;
 /// The commits of a range from some revision on, which all subscribers near that revision share.
 final class Feed {
   /// What subscribers must have in common. The servers check the rights of each connection, so
-  /// callers with different credentials share nothing (rule EW6).
+  /// callers with different credentials share nothing (rule W36).
   ///
   /// @param connection see [Database#connection]
   record Scope(Object connection, KeyRange range, boolean hasPrevious) {}

@@ -1,6 +1,11 @@
 package meridian.gateway.etcd.watch;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import meridian.client.ReadOptions;
+import meridian.gateway.etcd.cluster.History;
+import meridian.model.Value;
 import java.util.concurrent.Executor;
 import meridian.client.Database;
 import meridian.client.From;
@@ -87,15 +92,10 @@ final class FeedReader implements Feed.Source {
 
   private void run() {
     try {
-      try {
-        while (hub.continues(feed)) {
-          step();
+      while (hub.continues(feed)) {
+        if (!isRetained(this::step)) {
+          onHistoryGone();
         }
-      } catch (MeridianException failure) {
-        if (failure.errorReason() != ErrorReason.SNAPSHOT_TOO_OLD) {
-          throw failure;
-        }
-        reportLost();
       }
     } catch (RetriableException | UnknownOutcomeException _) {
       hub.onInterrupted(feed);
@@ -157,7 +157,7 @@ final class FeedReader implements Feed.Source {
     reserveAssembled();
   }
 
-  /// Returns a published revision of at least the given one (rule EW2). The writer has usually
+  /// Returns a published revision of at least the given one (rule W32). The writer has usually
   /// published it already, and finding that out is cheaper than a commit.
   private long publish(long revision) {
     Revisions revisions = database.revisions();
@@ -169,14 +169,50 @@ final class FeedReader implements Feed.Source {
   }
 
   /// The servers no longer have the next changes, although nobody may have compacted them.
-  private void reportLost() {
+  private void onHistoryGone() {
     if (commits.through() > reported) {
       report();
     }
     Revisions revisions = database.revisions();
     long compaction = revisions.compaction();
-    long restart = compaction > reported + 1 ? compaction : revisions.current() + 1;
-    hub.onLost(feed, reported + 1, Math.max(restart, reported + 2));
+    long retainedAfter =
+        database
+            .feeds()
+            .find(History.FEED)
+            .map(history -> EtcdSpace.revision(history.position()) + 1)
+            .orElse(0L);
+    if (compaction == 0 && retainedAfter > reported && wasUnusedAt(retainedAfter)) {
+      // Clients start at revision 1 in order to get the whole history.
+      watch.ifPresent(Watch::close);
+      watch = Optional.empty();
+      commits.add(EtcdSpace.timestamp(retainedAfter), List.of(), true);
+      report();
+      return;
+    }
+    long oldest = Math.max(compaction, retainedAfter + 1);
+    long restart = oldest > reported + 1 ? oldest : Math.max(revisions.current() + 1, reported + 2);
+    hub.onLost(feed, reported + 1, restart);
+  }
+
+  /// The mark is written before the first key.
+  private boolean wasUnusedAt(long revision) {
+    ReadOptions then = ReadOptions.at(EtcdSpace.timestamp(revision));
+    List<Value> marks = new ArrayList<>();
+    return isRetained(() -> database.get(EtcdSpace.MARK, then).ifPresent(marks::add))
+        && marks.isEmpty();
+  }
+
+  /// Runs a read, and returns false if what it needs has been collected.
+  private static boolean isRetained(Runnable read) {
+    try {
+      read.run();
+      return true;
+    } catch (MeridianException failure) {
+      if (failure.errorReason() != ErrorReason.SNAPSHOT_TOO_OLD) {
+        throw failure;
+      }
+      return false;
+    }
   }
 
   private void reportFailure(MeridianException failure) {

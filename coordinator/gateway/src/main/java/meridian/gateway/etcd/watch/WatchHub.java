@@ -18,7 +18,7 @@ import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Responses;
 
 /// Connects the subscribers of a gateway to shared feeds. A subscriber's whole state is its cursor,
-/// so it can leave a feed at any revision and continue on another (rule EW5). Thread-safe; no
+/// so it can leave a feed at any revision and continue on another (rule W35). Thread-safe; no
 /// method blocks.
 final class WatchHub {
   @FunctionalInterface
@@ -136,7 +136,7 @@ final class WatchHub {
   /// Sends a feed's next commits to its members.
   ///
   /// @param through the revision up to which they are complete
-  /// @param published a published revision, which covers the commits (rule EW2)
+  /// @param published a published revision, which covers the commits (rule W32)
   synchronized void onCommits(Feed feed, List<Commit> commits, long through, long published) {
     if (feed.isClosed) {
       return;
@@ -154,7 +154,7 @@ final class WatchHub {
     merge(feed);
   }
 
-  /// Cancels the members that still need a revision that the feed cannot supply (rule EW4). The
+  /// Cancels the members that still need a revision that the feed cannot supply (rule W34). The
   /// others continue on a new feed.
   ///
   /// @param compaction the revision at which their clients can start again

@@ -100,7 +100,7 @@ public final class WatchService implements AutoCloseable {
     }
   }
 
-  /// A shared feed may have read its commits before the right was revoked (rule EW6).
+  /// A shared feed may have read its commits before the right was revoked (rule W36).
   private static boolean mayRead(Call call, KeyRange range) {
     try {
       if (call.user().isPresent()) {

@@ -22,12 +22,12 @@ import meridian.gateway.etcd.call.Responses;
 ///
 /// A client resumes each watch after the revision of a progress response. So that revision must be
 /// at most every subscriber's cursor, or events are lost, and at least every event that was sent,
-/// or events are repeated (rule EW3).
+/// or events are repeated (rule W33).
 final class WatchStream {
   /// The id in a response that concerns all watches, or none.
   static final long NO_ID = -1;
 
-  /// No events are sent while this much is queued (rule EW5).
+  /// No events are sent while this much is queued (rule W35).
   static final long CONGESTED_BYTES = 2L * 1024 * 1024;
 
   static final long STALL_MICROS_MAX = 60_000_000;
@@ -124,7 +124,7 @@ final class WatchStream {
   // --- events ---
 
   /// Sends a subscriber its part of a feed's commits, with each revision in one response (rule
-  /// EW1).
+  /// W31).
   ///
   /// @param through the revision up to which the commits are complete
   /// @return false if it has stopped early; the stream then wakes its parked subscribers later

@@ -115,6 +115,8 @@ class WatchServiceTest {
   void anEventIsPublishedBeforeItIsSent() {
     try (var stream = watch(key("unpublished"));
         Database db = Meridian.connect(etcd.server().uri())) {
+      // The next timestamp after this one is that of a revision.
+      db.saw(new Timestamp(Timestamp.ofMillis(db.now().millis() + 500).packed() - 1));
       // This is what a gateway leaves that fails between its commit and the publication.
       Timestamp committed =
           db.withReservedKeys()

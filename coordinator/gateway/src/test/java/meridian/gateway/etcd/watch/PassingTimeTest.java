@@ -1,0 +1,79 @@
+package meridian.gateway.etcd.watch;
+
+import static meridian.gateway.etcd.TestClient.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.meridian.etcd.LeaseGrantRequest;
+import dev.meridian.etcd.LeaseGrantResponse;
+import dev.meridian.etcd.PutRequest;
+import dev.meridian.etcd.WatchCreateRequest;
+import dev.meridian.etcd.WatchRequest;
+import dev.meridian.etcd.WatchResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import meridian.client.Database;
+import meridian.client.From;
+import meridian.client.PermanentException;
+import meridian.gateway.etcd.TestClient;
+import meridian.gateway.etcd.TestEtcd;
+import meridian.gateway.etcd.cluster.History;
+import meridian.model.ErrorReason;
+import meridian.model.EtcdLeaseRows;
+import meridian.model.EtcdSpace;
+import meridian.model.KeyRange;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class PassingTimeTest {
+  @Test
+  void aClockJumpEndsNeitherALeaseNorTheHistory(@TempDir Path folder) throws Exception {
+    try (var etcd = new TestEtcd(folder, 1)) {
+      Database db = etcd.server().node().server().reaper();
+      await(() -> db.feeds().find(History.FEED).isPresent());
+      TestClient client = etcd.connect(0);
+      var grant = LeaseGrantRequest.newBuilder().setID(1).setTTL(300).build();
+      client.call("Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
+      var put = PutRequest.newBuilder().setKey(bytes("a")).setLease(1);
+      long revision = client.put(put).getHeader().getRevision();
+
+      etcd.server().node().server().clock().setWallOffsetMicros(600_000_000);
+      long clock = leaseClock(db);
+      await(() -> leaseClock(db) > clock + 2_000 && hasCollected(db));
+      assertEquals(1, client.get("a").getCount());
+
+      var create = WatchCreateRequest.newBuilder().setKey(bytes("a")).setStartRevision(1);
+      var stream = client.open("Watch/Watch", WatchResponse.getDefaultInstance());
+      stream.send(WatchRequest.newBuilder().setCreateRequest(create).build()).take();
+      WatchResponse history = stream.take();
+      assertEquals(1, history.getEventsCount(), history::toString);
+      assertEquals(revision, history.getEvents(0).getKv().getModRevision());
+    }
+  }
+
+  private static long leaseClock(Database db) {
+    return db.get(EtcdLeaseRows.CLOCK).orElseThrow().asNumber().orElseThrow();
+  }
+
+  private static boolean hasCollected(Database db) {
+    KeyRange key = KeyRange.point(EtcdSpace.stored(bytes("a").toByteArray()));
+    try (var _ = db.watch(key, From.after(EtcdSpace.timestamp(0)))) {
+      return false;
+    } catch (PermanentException refused) {
+      assertEquals(ErrorReason.SNAPSHOT_TOO_OLD, refused.errorReason());
+      return true;
+    }
+  }
+
+  private static void await(BooleanSupplier condition) {
+    long startNanos = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() - startNanos < Duration.ofSeconds(90).toNanos());
+      LockSupport.parkNanos(200_000_000);
+    }
+  }
+}
