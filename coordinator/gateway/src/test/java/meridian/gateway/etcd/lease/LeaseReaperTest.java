@@ -56,7 +56,7 @@ class LeaseReaperTest {
   @Test
   void aLeaseThatWasRenewedAfterItWasFoundSurvives() {
     grant(1, 1, 5_000);
-    db.transact(tx -> LeaseStore.renew(tx, LeaseStore.find(tx, 1).orElseThrow(), 5_000));
+    renew(1, 5_000);
     // This is the row that a lagging replica shows.
     db.put(EtcdLeaseRows.due(5_000, 1), Value.EMPTY);
     reaper.pass(db, 5_000);
@@ -67,7 +67,7 @@ class LeaseReaperTest {
   @Test
   void aSlowRenewalDoesNotShortenALease() {
     grant(1, 1, 50_000);
-    db.transact(tx -> LeaseStore.renew(tx, LeaseStore.find(tx, 1).orElseThrow(), 0));
+    renew(1, 0);
     reaper.pass(db, 49_999);
     assertTrue(exists(1));
   }
@@ -100,8 +100,12 @@ class LeaseReaperTest {
 
   private static void grant(long firstId, int count, long deadline) {
     db.transact(
-        tx ->
+        tx -> {
             LongStream.range(firstId, firstId + count)
-                .forEach(id -> EtcdLeaseRows.granted(id, 2, deadline).forEach(tx::put)));
+                .forEach(id -> EtcdLeaseRows.granted(id, 2, deadline).forEach(tx::put));});
+  }
+
+  private static void renew(long id, long clock) {
+    db.transact(tx -> { LeaseStore.renew(tx, LeaseStore.find(tx, id).orElseThrow(), clock); });
   }
 }
