@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+/// Servers collect old versions only after they have run for 90 seconds.
+@Tag("extended")
 class PassingTimeTest {
   @Test
   void aClockJumpEndsNeitherALeaseNorTheHistory(@TempDir Path folder) throws Exception {
@@ -43,9 +44,10 @@ class PassingTimeTest {
 
       etcd.server().node().server().clock().setWallOffsetMicros(600_000_000);
       long clock = leaseClock(db);
-      await(() -> leaseClock(db) > clock + 2_000 && hasCollected(db));
+      await(() -> leaseClock(db) > clock + 2_000);
       assertEquals(1, client.get("a").getCount());
 
+      await(() -> hasCollected(db));
       var create = WatchCreateRequest.newBuilder().setKey(bytes("a")).setStartRevision(1);
       var stream = client.open("Watch/Watch", WatchResponse.getDefaultInstance());
       stream.send(WatchRequest.newBuilder().setCreateRequest(create).build()).take();
@@ -72,8 +74,8 @@ class PassingTimeTest {
   private static void await(BooleanSupplier condition) {
     long startNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - startNanos < Duration.ofSeconds(90).toNanos());
-      LockSupport.parkNanos(200_000_000);
+      assertTrue(System.nanoTime() - startNanos < Duration.ofSeconds(170).toNanos());
+      LockSupport.parkNanos(1_000_000_000);
     }
   }
 }
