@@ -38,11 +38,11 @@ public final class EtcdLeaseRows {
   ///
   /// @param deadline see [#deadlineAfter]
   public static Map<Key, Value> granted(long id, long ttlSeconds, long deadline) {
-    return new TreeMap<>(
-        Map.of(
-            state(id), Value.number(ttlSeconds),
-            deadline(id), Value.number(deadline),
-            due(deadline, id), Value.EMPTY));
+    Map<Key, Value> rows = new TreeMap<>();
+    rows.put(state(id), Value.number(ttlSeconds));
+    rows.put(deadline(id), Value.number(deadline));
+    rows.put(due(deadline, id), Value.EMPTY);
+    return rows;
   }
 
   /// Returns the deadline that the clock reaches no earlier than `seconds` after it was read.

@@ -3,13 +3,11 @@ package meridian.gateway.etcd.watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import meridian.client.ReadOptions;
-import meridian.gateway.etcd.cluster.History;
-import meridian.model.Value;
 import java.util.concurrent.Executor;
 import meridian.client.Database;
 import meridian.client.From;
 import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
 import meridian.client.RetriableException;
 import meridian.client.Revision;
 import meridian.client.Revisions;
@@ -17,8 +15,10 @@ import meridian.client.UnknownOutcomeException;
 import meridian.client.Watch;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.etcd.call.EtcdError;
+import meridian.gateway.etcd.cluster.History;
 import meridian.model.ErrorReason;
 import meridian.model.EtcdSpace;
+import meridian.model.Value;
 import meridian.txn.InvalidRequest;
 
 /// Fills a feed from a native watch, on a thread that runs while the feed has members.

@@ -101,11 +101,15 @@ class LeaseReaperTest {
   private static void grant(long firstId, int count, long deadline) {
     db.transact(
         tx -> {
-            LongStream.range(firstId, firstId + count)
-                .forEach(id -> EtcdLeaseRows.granted(id, 2, deadline).forEach(tx::put));});
+          LongStream.range(firstId, firstId + count)
+              .forEach(id -> EtcdLeaseRows.granted(id, 2, deadline).forEach(tx::put));
+        });
   }
 
   private static void renew(long id, long clock) {
-    db.transact(tx -> { LeaseStore.renew(tx, LeaseStore.find(tx, id).orElseThrow(), clock); });
+    db.transact(
+        tx -> {
+          LeaseStore.renew(tx, LeaseStore.find(tx, id).orElseThrow(), clock);
+        });
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Servers collect old versions only after they have run for 90 seconds.
+/// Servers collect old versions only after they have run for a minute.
 @Tag("extended")
 class PassingTimeTest {
   @Test
@@ -36,19 +36,21 @@ class PassingTimeTest {
     try (var etcd = new TestEtcd(folder, 1)) {
       Database db = etcd.server().node().server().reaper();
       await(() -> db.feeds().find(History.FEED).isPresent());
+      // The horizon stops at a sampled commit before the feed, here the gateway's registration.
+      Thread.sleep(2_000);
       TestClient client = etcd.connect(0);
       var grant = LeaseGrantRequest.newBuilder().setID(1).setTTL(300).build();
       client.call("Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
-      var put = PutRequest.newBuilder().setKey(bytes("a")).setLease(1);
+      var put = PutRequest.newBuilder().setKey(bytes("z")).setLease(1);
       long revision = client.put(put).getHeader().getRevision();
 
       etcd.server().node().server().clock().setWallOffsetMicros(600_000_000);
       long clock = leaseClock(db);
       await(() -> leaseClock(db) > clock + 2_000);
-      assertEquals(1, client.get("a").getCount());
+      assertEquals(1, client.get("z").getCount());
 
       await(() -> hasCollected(db));
-      var create = WatchCreateRequest.newBuilder().setKey(bytes("a")).setStartRevision(1);
+      var create = WatchCreateRequest.newBuilder().setKey(bytes("z")).setStartRevision(1);
       var stream = client.open("Watch/Watch", WatchResponse.getDefaultInstance());
       stream.send(WatchRequest.newBuilder().setCreateRequest(create).build()).take();
       WatchResponse history = stream.take();
@@ -62,7 +64,7 @@ class PassingTimeTest {
   }
 
   private static boolean hasCollected(Database db) {
-    KeyRange key = KeyRange.point(EtcdSpace.stored(bytes("a").toByteArray()));
+    KeyRange key = KeyRange.point(EtcdSpace.stored(bytes("z").toByteArray()));
     try (var _ = db.watch(key, From.after(EtcdSpace.timestamp(0)))) {
       return false;
     } catch (PermanentException refused) {
@@ -74,7 +76,7 @@ class PassingTimeTest {
   private static void await(BooleanSupplier condition) {
     long startNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      assertTrue(System.nanoTime() - startNanos < Duration.ofSeconds(170).toNanos());
+      assertTrue(System.nanoTime() - startNanos < Duration.ofSeconds(140).toNanos());
       LockSupport.parkNanos(1_000_000_000);
     }
   }

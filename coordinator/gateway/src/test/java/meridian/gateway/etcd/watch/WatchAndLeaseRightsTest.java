@@ -90,17 +90,20 @@ class WatchAndLeaseRightsTest {
     var list = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
     isDenied(() -> ada.call("Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance()));
     isDenied(
-        () -> ada.call("Lease/LeaseTimeToLive", list, LeaseTimeToLiveResponse.getDefaultInstance()));
+        () ->
+            ada.call("Lease/LeaseTimeToLive", list, LeaseTimeToLiveResponse.getDefaultInstance()));
     assertEquals(1, root.get("leased-secret").getCount());
   }
 
   private static void isDenied(Executable call) {
-    assertEquals(EtcdError.PERMISSION_DENIED.text(), assertThrows(EtcdException.class, call).text());
+    assertEquals(
+        EtcdError.PERMISSION_DENIED.text(), assertThrows(EtcdException.class, call).text());
   }
 
   private static long attach(TestClient client, String key, long ttl) {
     var grant = LeaseGrantRequest.newBuilder().setTTL(ttl).build();
-    long id = client.call("Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance()).getID();
+    long id =
+        client.call("Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance()).getID();
     client.put(PutRequest.newBuilder().setKey(bytes(key)).setLease(id));
     return id;
   }
