@@ -2,9 +2,7 @@ package meridian.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,8 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import meridian.model.Limits;
 import meridian.net.FreePorts;
 import tools.jackson.databind.JsonNode;
@@ -51,16 +47,10 @@ final class EtcdProcess implements AutoCloseable {
   }
 
   private void start(String data, String clientUrl, String... options) throws Exception {
-    Optional<Path> program =
-        Stream.of(System.getenv("PATH").split(File.pathSeparator))
-            .map(directory -> Path.of(directory, "etcd"))
-            .filter(Files::isExecutable)
-            .findFirst();
-    assumeTrue(program.isPresent(), "`etcd` is not on PATH");
     var command =
         new ArrayList<>(
             List.of(
-                program.get().toString(),
+                Programs.find("etcd").toString(),
                 "--data-dir=" + folder.resolve(data),
                 "--listen-client-urls=" + clientUrl,
                 "--advertise-client-urls=" + clientUrl,

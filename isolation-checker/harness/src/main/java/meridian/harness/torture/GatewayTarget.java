@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 /// both a lost gateway and a gateway that has lost its server.
 record GatewayTarget(ClusterUnderTest cluster, Gateways front) implements ClusterUnderTest {
   /// Starts the gateways, and returns a target that owns and closes the cluster.
-  static GatewayTarget start(ClusterUnderTest cluster, Path folder)
+  static GatewayTarget start(ClusterUnderTest cluster, Path folder, boolean servesEtcd)
       throws IOException, InterruptedException {
-    var target = new GatewayTarget(cluster, new Gateways(cluster, folder));
+    var target = new GatewayTarget(cluster, new Gateways(cluster, folder, servesEtcd));
     try {
       Files.createDirectories(folder);
       target.front.start();

@@ -3,13 +3,14 @@ package meridian.harness.torture;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import meridian.harness.etcd.EtcdWorkload;
 import meridian.harness.workload.ClientOutcome;
 
 /// A workload client for a feature that transaction histories cannot express, such as watches or
 /// locks. It checks its own results.
 interface SelfCheckingClient {
   List<String> NAMES =
-      List.of(WatchClient.NAME, LockClient.NAME, RequestIdClient.NAME, LargeTransactionClient.NAME);
+      List.of(WatchClient.NAME, LockClient.NAME, RequestIdClient.NAME, LargeTransactionClient.NAME, EtcdWorkload.NAME);
 
   /// Runs one iteration of the workload. May throw the client library's retriable and
   /// unknown-outcome exceptions.

@@ -16,6 +16,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
+import meridian.harness.etcd.EtcdWorkload;
 import meridian.harness.workload.Findings;
 import meridian.harness.workload.RunNamespace;
 import meridian.harness.workload.Store;
@@ -235,6 +236,11 @@ final class Torture {
   private void startFeature(String name, RunNamespace run, Random seeds) {
     var done = new TortureResult.WorkloadResult(name, new OutcomeCounters(), new Findings());
     features.add(done);
+    Optional<EtcdWorkload> etcd =
+        target
+            .gateways()
+            .filter(_ -> name.equals(EtcdWorkload.NAME))
+            .map(gateways -> new EtcdWorkload(gateways::etcd, run, done.findings()));
     for (int i = 0; i < settings.clients(); i++) {
       int number = clients.size();
       Database db = connectUnrecorded(number);
@@ -253,6 +259,7 @@ final class Torture {
                     target.gateways().orElseThrow().http(),
                     run.key("request", i),
                     done.findings());
+            case EtcdWorkload.NAME -> new EtcdClient(etcd.orElseThrow().session(random));
             default -> throw new IllegalArgumentException("unknown workload " + name);
           };
       Finish finish =

@@ -62,6 +62,7 @@ import picocli.CommandLine.Spec;
       "  meridian torture --federation 4",
       "  meridian torture --network",
       "  meridian torture --gateways --nemesis kill,pause",
+      "  meridian torture --gateways --workload etcd --nemesis kill,partition,clock,split",
       "  meridian torture --upgrade-from ../meridian-0.5.0/lib",
       "  meridian torture --in-process 5 --nemesis partition,clock --workload bank,list-append",
       "  meridian torture --connect 127.0.0.1:7101 --seconds 20 --expect snapshot",

@@ -11,6 +11,7 @@ import meridian.checker.Level;
 import meridian.federation.membership.Configuration;
 import meridian.harness.cluster.ServerCluster;
 import meridian.harness.cluster.ServerCluster.Topology;
+import meridian.harness.etcd.EtcdWorkload;
 import meridian.harness.jdbc.JdbcOptions;
 import meridian.harness.workload.Workloads;
 import meridian.model.Key;
@@ -113,7 +114,7 @@ final class TortureOptions {
       paramLabel = "NAME",
       completionCandidates = WorkloadNames.class,
       description =
-          "Any of ${COMPLETION-CANDIDATES} (default: all that apply except large; with --sql or --connect, watch and lock run only if named). With --jdbc: list, register, range.")
+          "Any of ${COMPLETION-CANDIDATES} (default: all that apply except large; with --sql or --connect, watch, lock and etcd run only if named). With --jdbc: list, register, range.")
   private List<String> workloads = List.of();
 
   @Option(
@@ -127,7 +128,7 @@ final class TortureOptions {
       names = "--gateways",
       description =
           "Start two gateway processes. Every other client uses them, over HTTP or, with --sql, the"
-              + " PostgreSQL protocol. kill and kill-all also kill one gateway.")
+              + " PostgreSQL protocol. The workload etcd uses their etcd API. kill and kill-all also kill one gateway.")
   private boolean hasGateways;
 
   @Option(
@@ -320,8 +321,10 @@ final class TortureOptions {
         .filter(name -> !WORKLOADS.contains(name))
         .findFirst()
         .ifPresent(name -> refuse("--workload", name, WORKLOADS));
-    if (workloads.contains(RequestIdClient.NAME) && !hasGateways) {
-      throw usageError("--workload: request-id needs --gateways");
+    for (String name : List.of(RequestIdClient.NAME, EtcdWorkload.NAME)) {
+      if (workloads.contains(name) && !hasGateways) {
+        throw usageError("--workload: %s needs --gateways".formatted(name));
+      }
     }
     if (workloads.isEmpty()) {
       return WORKLOADS.stream().filter(this::runsByDefault).toList();
@@ -336,6 +339,7 @@ final class TortureOptions {
     return switch (workload) {
       case RequestIdClient.NAME -> hasGateways;
       case LargeTransactionClient.NAME -> false; // It would starve the other workloads.
+      case EtcdWorkload.NAME -> hasGateways && !isSql && connect.isEmpty();
       // Skip these with `--connect`, because not every existing cluster supports them: a federation
       // does not.
       case WatchClient.NAME, LockClient.NAME ->
@@ -439,7 +443,7 @@ final class TortureOptions {
         throw failure;
       }
     }
-    return hasGateways ? GatewayTarget.start(cluster, folder) : cluster;
+    return hasGateways ? GatewayTarget.start(cluster, folder, usesEtcd()) : cluster;
   }
 
   private List<NetworkFault> networkFaults() {
@@ -469,7 +473,7 @@ final class TortureOptions {
           connect.stream().map(HostPort::parse).map(HostPort::toString).toList();
       return ConnectedTarget.of(addresses, !nemeses().isEmpty());
     }
-    Optional<List<Key>> splits = isSql ? Optional.of(SqlTables.splits()) : Optional.empty();
+    Optional<List<Key>> splits = splits();
     if (inProcess.isPresent()) {
       return InProcessTarget.start(folder, inProcess.get(), splits);
     }
@@ -482,6 +486,22 @@ final class TortureOptions {
             splits.orElse(ServerCluster.DEFAULT_SPLITS),
             changes());
     return federation.isPresent() ? FederationTarget.start(servers) : servers;
+  }
+
+  private boolean usesEtcd() {
+    return workloads().contains(EtcdWorkload.NAME);
+  }
+
+  /// Returns boundaries that spread the workloads' keys over shards, if the default ones do not.
+  private Optional<List<Key>> splits() {
+    Optional<List<Key>> splits = isSql ? Optional.of(SqlTables.splits()) : Optional.empty();
+    return usesEtcd()
+        ? Optional.of(
+            Stream.concat(
+                    splits.orElse(ServerCluster.DEFAULT_SPLITS).stream(),
+                    EtcdWorkload.splits().stream())
+                .toList())
+        : splits;
   }
 
   private Topology topology() {

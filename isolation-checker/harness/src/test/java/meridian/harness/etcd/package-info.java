@@ -1,0 +1,2 @@
+/// Tests of the checks of the etcd workload.
+package meridian.harness.etcd;
