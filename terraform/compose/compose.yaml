@@ -51,7 +51,13 @@ services:
       - --insecure
       # Add this for applications that do not retry transactions:
       # - --read-committed
-    ports: ["127.0.0.1:5432:5432", "127.0.0.1:6101:6101"]
+      # Add these, and the port below, for clients of etcd:
+      # - --etcd=0.0.0.0:2379
+      # - --etcd-advertise=http://127.0.0.1:2379
+    ports:
+      - "127.0.0.1:5432:5432"
+      - "127.0.0.1:6101:6101"
+      # - "127.0.0.1:2379:2379"
   # Its volume records the creation, so that servers which have lost their volumes do not become a new cluster.
   init:
     <<: *service

@@ -1,7 +1,7 @@
 # Six regions on this machine, as far from each other as in the world, with certificates and users.
 
 variable "gateways" {
-  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101 }."
+  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101, etcd = 2379 }."
   type        = map(number)
   default     = {}
 }
@@ -46,6 +46,10 @@ output "postgres" {
 
 output "http" {
   value = module.cluster.http
+}
+
+output "etcd" {
+  value = module.cluster.etcd
 }
 
 output "health" {

@@ -20,7 +20,7 @@ variable "java" {
 }
 
 variable "gateways" {
-  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101 }."
+  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101, etcd = 2379 }."
   type        = map(number)
   default     = {}
 }
@@ -76,6 +76,10 @@ output "postgres" {
 
 output "http" {
   value = module.cluster.http
+}
+
+output "etcd" {
+  value = module.cluster.etcd
 }
 
 output "health" {

@@ -46,6 +46,8 @@ server:
 gateway:
   count: 2
   readCommitted: false # --read-committed; otherwise applications must retry serialization failures
+  etcd: false # whether to serve the etcd API at port 2379
+  etcdAdvertise: "" # the URL that its member list reports; default: that of the Service
   # How long a stopping gateway accepts connections, while Kubernetes removes it from the Service.
   shutdownDelaySeconds: 5 # 0 for an image of release 0.4.0, which lacks the option
   serviceType: ClusterIP

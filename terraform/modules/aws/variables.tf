@@ -7,6 +7,7 @@ variable "topology" {
     clients         = map(string)
     postgres        = optional(map(string), {})
     http            = optional(map(list(string)), {})
+    etcd            = optional(map(list(string)), {})
     health          = map(string)
     names           = map(string)
     tls             = bool

@@ -18,6 +18,11 @@ output "http" {
   value       = var.topology.http
 }
 
+output "etcd" {
+  description = "With an etcd gateway: the URLs for each region, its own nodes first."
+  value       = var.topology.etcd
+}
+
 output "health" {
   description = "Each node's health URL."
   value       = var.topology.health

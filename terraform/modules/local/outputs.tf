@@ -44,6 +44,12 @@ output "http" {
   depends_on  = [terraform_data.ready]
 }
 
+output "etcd" {
+  description = "With an etcd gateway: the URLs for each region, its own nodes first."
+  value       = var.topology.etcd
+  depends_on  = [terraform_data.ready]
+}
+
 output "health" {
   description = "Each node's health URL. Metrics are at /metrics instead of /healthz."
   value       = var.topology.health

@@ -141,7 +141,7 @@ start() {
     fi
     sleep 0.2
   done
-  ! grep -qE '^(postgres|http): ' "$1/node.yaml" || await_gateway "$1"
+  ! grep -qE '^(postgres|http|etcd): ' "$1/node.yaml" || await_gateway "$1"
 }
 
 # A node stays healthy when its gateway cannot start.

@@ -6,6 +6,7 @@ variable "topology" {
     clients      = map(string)
     postgres     = optional(map(string), {})
     http         = optional(map(list(string)), {})
+    etcd         = optional(map(list(string)), {})
     health       = map(string)
     tls          = bool
     nodes = map(object({

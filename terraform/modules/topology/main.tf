@@ -62,6 +62,13 @@ locals {
       [for node in local.active : node if node.region != region]
     )
   }
+
+  gateway_urls = {
+    for protocol in ["http", "etcd"] : protocol => {
+      for region, nodes in local.nearest_first : region =>
+      [for node in nodes : "${var.tls ? "https" : "http"}://${node.at}:${node.gateways[protocol]}"] if contains(keys(var.gateways), protocol)
+    }
+  }
 }
 
 # The server has each shard's replicas take turns over the regions, beginning with another one for each

@@ -35,10 +35,12 @@ output "postgres" {
 
 output "http" {
   description = "With an HTTP gateway: the URLs for each region, its own nodes first."
-  value = {
-    for region, nodes in local.nearest_first : region =>
-    [for node in nodes : "${var.tls ? "https" : "http"}://${node.at}:${node.gateways["http"]}"] if contains(keys(var.gateways), "http")
-  }
+  value       = local.gateway_urls.http
+}
+
+output "etcd" {
+  description = "With an etcd gateway: the URLs for each region, its own nodes first."
+  value       = local.gateway_urls.etcd
 }
 
 output "health" {

@@ -220,14 +220,14 @@ variable "health_port" {
 }
 
 variable "gateways" {
-  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101 }; none by default. On one machine the nodes use consecutive ports, as with `port`."
+  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101, etcd = 2379 }; none by default. On one machine the nodes use consecutive ports, as with `port`."
   type        = map(number)
   default     = {}
   nullable    = false
 
   validation {
-    condition     = length(setsubtract(keys(var.gateways), ["postgres", "http"])) == 0
-    error_message = "The keys of gateways are postgres and http: gateways = { postgres = 5432, http = 6101 }."
+    condition     = length(setsubtract(keys(var.gateways), ["postgres", "http", "etcd"])) == 0
+    error_message = "The keys of gateways are postgres, http and etcd: gateways = { postgres = 5432, http = 6101, etcd = 2379 }."
   }
   validation {
     condition     = alltrue([for port in var.gateways : try(port >= 1024 && port + local.port_last <= 65535 && floor(port) == port, false)])
@@ -321,8 +321,8 @@ variable "settings" {
     error_message = "With tls = true the files of all nodes name their certificates and token: leave tls, health-tls and health-token-file out of settings."
   }
   validation {
-    condition     = length(setintersection(try(keys(var.settings), []), ["postgres", "http", "gateway-tls"])) == 0
-    error_message = "Leave postgres, http and gateway-tls out of settings, and set gateways = { postgres = 5432, http = 6101 }."
+    condition     = length(setintersection(try(keys(var.settings), []), ["postgres", "http", "etcd", "gateway-tls"])) == 0
+    error_message = "Leave postgres, http, etcd and gateway-tls out of settings, and set gateways = { postgres = 5432, http = 6101 }."
   }
   validation {
     condition     = !contains(try(keys(var.settings), []), "require-init")

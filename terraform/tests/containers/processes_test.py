@@ -26,7 +26,7 @@ VALUES = {
     "shards": 2,
     "initialUsers": [{"name": "app", "write": ["cart/"]}],
     "server": {"settings": {"nodes-per-server": 1}, "storageKeySecret": "shop-storage-keys"},
-    "gateway": {"count": 1},
+    "gateway": {"count": 1, "etcd": True},
     "backup": {"claim": "backups"},
 }
 
@@ -84,6 +84,10 @@ class ChartTest(unittest.TestCase):
     def write_through_the_gateway(self):
         self.engine.wait_until("app has written", lambda: self.call("put", key="cart/1", value="tea")[0] == 200)
         self.assertEqual(403, self.call("put", key="price/tea", value="0")[0])
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        tls.load_verify_locations(self.certs / "ca.crt")
+        login = json.dumps({"name": "app", "password": APP_PASSWORD})
+        self.assertIn('"token"', self.engine.request(GATEWAY, 2379, "/v3/auth/authenticate", login, {}, tls, f"shop-gateway.{DOMAIN}")[1])
 
     def back_up(self):
         self.pods.start("shop-backup-0")
@@ -169,7 +173,7 @@ class ChartTest(unittest.TestCase):
 
 class ComposeTest(unittest.TestCase):
     def test_start(self):
-        compose = yaml.safe_load((TERRAFORM / "compose/compose.yaml").read_text())
+        compose = yaml.safe_load((TERRAFORM / "compose/compose.yaml").read_text().replace("# - ", "- "))  # with its options
         with tempfile.TemporaryDirectory() as scratch, Engine(Path(scratch)) as engine:
             configs = engine.volume("configs", {name: each["content"] for name, each in compose["configs"].items()})
             for name in compose["services"]:
@@ -188,6 +192,7 @@ class ComposeTest(unittest.TestCase):
             put = '{"key": "cart/1", "value": "tea"}'
             engine.wait_until("a write succeeds", lambda: engine.request("gateway", 6101, "/v1/put", put)[0] == 200)
             self.assertIn('"tea"', engine.request("gateway", 6101, "/v1/get", '{"keys": ["cart/1"]}')[1])
+            engine.wait_until("the etcd API answers", lambda: engine.request("gateway", 2379, "/v3/kv/put", '{"key": "YQ=="}')[0] == 200)
 
             for name in compose["services"]:
                 engine.kill(name)

@@ -74,6 +74,19 @@ class RenderingTest(unittest.TestCase):
         self.assertNotIn(option, yaml.safe_load(compose)["services"]["gateway"]["command"])
         self.assertIn(option, yaml.safe_load(compose.replace("# - ", "- "))["services"]["gateway"]["command"])
 
+    def test_the_etcd_api_is_offered_but_off(self):
+        compose = (TERRAFORM / "compose/compose.yaml").read_text()
+        self.assertNotIn("etcd", str(render()) + str(yaml.safe_load(compose)))
+        objects = render(gateway={"etcd": True})
+        self.assertIn({"name": "etcd", "port": 2379}, objects["Service/shop-gateway"]["spec"]["ports"])
+        arguments = gateway_pod(etcd=True)["containers"][0]["args"]
+        self.assertIn("--etcd=0.0.0.0:2379", arguments)
+        self.assertIn("--etcd-advertise=https://shop-gateway.prod.svc.cluster.local:2379", arguments)
+        self.assertIn("--etcd-advertise=https://db:1", gateway_pod(etcd=True, etcdAdvertise="https://db:1")["containers"][0]["args"])
+        gateway = yaml.safe_load(compose.replace("# - ", "- "))["services"]["gateway"]
+        self.assertIn("--etcd=0.0.0.0:2379", gateway["command"])
+        self.assertIn("127.0.0.1:2379:2379", gateway["ports"])
+
     def test_an_upgrade_restarts_one_zone_and_creates_no_cluster(self):
         objects = render("--is-upgrade", updateZone="b", server={"settings": {"log-format": "json"}})
         sets = server_sets(objects)

@@ -105,3 +105,7 @@ volumeMounts:
   valueFrom:
     secretKeyRef: {name: {{ (first .).Release.Name }}-passwords, key: {{ quote (last .) }}}
 {{- end }}
+
+{{- define "meridian.etcdUrl" -}}
+{{ .Values.gateway.etcdAdvertise | default (printf "https://%s-gateway.%s:2379" .Release.Name (include "meridian.domain" .)) }}
+{{- end }}

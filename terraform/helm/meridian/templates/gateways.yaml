@@ -8,6 +8,9 @@ spec:
   ports:
     - {name: postgres, port: 5432}
     - {name: https, port: 6101}
+    {{- if .Values.gateway.etcd }}
+    - {name: etcd, port: 2379}
+    {{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -49,6 +52,10 @@ spec:
             - --tls=/etc/tls/tls
             - --postgres=0.0.0.0:5432
             - --http=0.0.0.0:6101
+            {{- if .Values.gateway.etcd }}
+            - --etcd=0.0.0.0:2379
+            - --etcd-advertise={{ include "meridian.etcdUrl" . }}
+            {{- end }}
             - --health=0.0.0.0:8101
             {{- with .Values.gateway.shutdownDelaySeconds }}
             - --shutdown-delay={{ . }}s
@@ -63,6 +70,9 @@ spec:
           ports:
             - {name: postgres, containerPort: 5432}
             - {name: https, containerPort: 6101}
+            {{- if .Values.gateway.etcd }}
+            - {name: etcd, containerPort: 2379}
+            {{- end }}
             - {name: health, containerPort: 8101}
           readinessProbe:
             httpGet: {path: /readyz, port: health}

@@ -13,7 +13,7 @@ run "topology" {
     name     = "Shop_1"
     tls      = false
     insecure = true
-    gateways = { postgres = 5432, http = 6101 }
+    gateways = { postgres = 5432, http = 6101, etcd = 2379 }
     regions = {
       us-west-2      = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west-2c", "us-west-2b"] }
       eu-west-1      = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -74,7 +74,7 @@ run "planned" {
   }
   assert {
     condition = alltrue([
-      for group in aws_security_group.node : toset([for rule in group.ingress : rule.from_port]) == toset([5432, 6101, 7101, 8101])
+      for group in aws_security_group.node : toset([for rule in group.ingress : rule.from_port]) == toset([2379, 5432, 6101, 7101, 8101])
       && alltrue([for rule in group.ingress : sort(rule.cidr_blocks) == tolist(["10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16", "10.9.0.0/16"])])
     ])
     error_message = "Peers and clients get in, and nobody else."

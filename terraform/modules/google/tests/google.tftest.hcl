@@ -13,7 +13,7 @@ run "topology" {
     name     = "Shop_1"
     tls      = false
     insecure = true
-    gateways = { postgres = 5432, http = 6101 }
+    gateways = { postgres = 5432, http = 6101, etcd = 2379 }
     regions = {
       us-west1      = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west1-a", "us-west1-b"] }
       europe-west1  = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -57,7 +57,7 @@ run "planned" {
     error_message = "Peers and clients get in, and nobody else."
   }
   assert {
-    condition     = toset(one(google_compute_firewall.node.allow).ports) == toset(["5432", "6101", "7101", "8101"])
+    condition     = toset(one(google_compute_firewall.node.allow).ports) == toset(["2379", "5432", "6101", "7101", "8101"])
     error_message = "Only the ports of nodes and gateways are open."
   }
   assert {

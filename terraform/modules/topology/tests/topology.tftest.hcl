@@ -154,7 +154,7 @@ run "whatever_a_name_says" {
     insecure = true
     leaders  = { follow-load = true, pin = ["s1=n2"] }
     clocks   = { bound = "10ms" }
-    gateways = { postgres = 5432, http = 6101 }
+    gateways = { postgres = 5432, http = 6101, etcd = 2379 }
     settings = { tuning = { snapshots = "10m", in-flight = 100 } }
   }
 }
@@ -202,7 +202,7 @@ run "gateways_on_one_machine" {
 
   variables {
     regions  = { oregon = { nodes = 1 }, belgium = { nodes = 1 }, taiwan = { nodes = 1 } }
-    gateways = { postgres = 5101 }
+    gateways = { postgres = 5101, etcd = 2379 }
   }
 
   assert {
@@ -212,6 +212,10 @@ run "gateways_on_one_machine" {
   assert {
     condition     = strcontains(output.nodes.n2.file, "postgres: \"127.0.0.1:5102\"\ngateway-tls: certs/gateway2\n")
     error_message = output.nodes.n2.file
+  }
+  assert {
+    condition     = output.etcd.oregon == ["https://127.0.0.1:2380", "https://127.0.0.1:2379", "https://127.0.0.1:2381"] && strcontains(output.nodes.n2.file, "etcd: \"127.0.0.1:2380\"\n")
+    error_message = jsonencode(output.etcd)
   }
   assert {
     condition     = length(output.http) == 0 && length(run.three_regions_on_one_machine.nodes.n1.gateways) == 0

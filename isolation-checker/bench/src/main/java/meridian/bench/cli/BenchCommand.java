@@ -51,6 +51,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       BackupBenchCommand.class,
       ChangesBenchCommand.class,
+      EtcdBenchCommand.class,
       FailoverBenchCommand.class,
       GatewayBenchCommand.class,
       LargeDataBenchCommand.class,

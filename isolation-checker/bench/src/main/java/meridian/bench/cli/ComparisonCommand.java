@@ -13,6 +13,7 @@ import meridian.bench.cluster.ServerProcesses;
 import meridian.bench.peer.PeerStore;
 import meridian.bench.report.AlternatingComparison;
 import meridian.exit.ExitCode;
+import meridian.model.Key;
 import meridian.terminal.DurationConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,12 +60,17 @@ abstract class ComparisonCommand extends SuiteCommand {
   /// Validates the suite's own options, before any server starts.
   abstract Measurements prepare(Path data) throws BenchmarkException;
 
+  /// The prefix under which the cluster stores the benchmark's keys.
+  Key keyPrefix() {
+    return Key.EMPTY;
+  }
+
   @Override
   final int run() throws BenchmarkException, IOException, InterruptedException {
     require(rounds > 0 && time.isPositive(), "--rounds and --seconds must be positive");
     require(!warmUp.isNegative(), "--warm-up must not be negative");
     Path data = dataOption.directory();
-    ClusterSize size = validated(() -> new ClusterSize(PROCESSES, shards));
+    ClusterSize size = validated(() -> new ClusterSize(PROCESSES, shards, keyPrefix()));
     Measurements measurements = prepare(data);
     try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
       var results = new AlternatingComparison(warmUp, time, rounds, progress, resultsOption.open());

@@ -2,19 +2,23 @@ package meridian.bench.cluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
+import meridian.backup.KeyUtils;
 import meridian.bench.BenchmarkException;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
 import meridian.launch.ClusterSpec;
+import meridian.model.Key;
 
 /// The size of a cluster that the benchmark starts. Nodes listen on loopback, and shards divide the
 /// alphabet, over which keys are spread evenly.
 ///
 /// @param nodes 1 to 6, the number of regions with known latencies
 /// @param shards 1 to 200
-public record ClusterSize(int nodes, int shards) {
+/// @param prefix precedes the alphabet in each key
+public record ClusterSize(int nodes, int shards, Key prefix) {
   public static final List<String> REGIONS = ClusterSpec.REGIONS;
 
   private static final int LETTERS = 26;
@@ -31,6 +35,10 @@ public record ClusterSize(int nodes, int shards) {
     }
   }
 
+  public ClusterSize(int nodes, int shards) {
+    this(nodes, shards, Key.EMPTY);
+  }
+
   /// Returns the region of each node.
   public List<String> regions() {
     return REGIONS.subList(0, nodes);
@@ -45,7 +53,10 @@ public record ClusterSize(int nodes, int shards) {
   private String firstKey(int shard) {
     int place = DIGITS * LETTERS * shard / shards;
     String letter = String.valueOf((char) ('a' + place / DIGITS));
-    return shards > LETTERS ? letter + Character.forDigit(place % DIGITS, DIGITS) : letter;
+    String key = shards > LETTERS ? letter + Character.forDigit(place % DIGITS, DIGITS) : letter;
+    return prefix.isEmpty()
+        ? key
+        : "0x" + HexFormat.of().formatHex(KeyUtils.join(prefix, Key.utf8(key)).toByteArray());
   }
 
   /// Writes the cluster file.

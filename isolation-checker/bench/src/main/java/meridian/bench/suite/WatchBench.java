@@ -109,7 +109,7 @@ public record WatchBench(
     }
   }
 
-  private static double figure(WatchLoad load, Tally tally) {
+  static double figure(WatchLoad load, Tally tally) {
     return load == WatchLoad.LATENCY
         ? tally.latencies().getValueAtPercentile(50) / 1e6
         : tally.perSecond();

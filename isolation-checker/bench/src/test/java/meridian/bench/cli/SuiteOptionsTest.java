@@ -30,6 +30,8 @@ class SuiteOptionsTest {
     assertRefused("--workload put --warm-up 1,2", "one for each workload");
     assertRefused("gateway --clients 0", "--clients must be 1 to");
     assertRefused("gateway --peer ignite", "--peer must be an etcd");
+    assertRefused("etcd --clients 0", "--clients must be 1 to");
+    assertRefused("etcd --peer ignite", "--peer must be an etcd");
     assertRefused("--warehouses 2", "--warehouses requires");
   }
 
