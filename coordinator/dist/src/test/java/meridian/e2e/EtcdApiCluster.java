@@ -1,12 +1,14 @@
 package meridian.e2e;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.harness.cluster.ServerCluster;
 import meridian.harness.cluster.ServerCluster.Topology;
+import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.net.FreePorts;
 
@@ -15,7 +17,7 @@ import meridian.net.FreePorts;
 final class EtcdApiCluster implements AutoCloseable {
   private static final List<Key> SPLITS =
       Stream.of("/registry/n", "/service/test/m", "j/b", "n")
-          .map(key -> Key.wrap(EtcdProcess.bytes("\377etcd/k/" + key)))
+          .map(key -> EtcdSpace.stored(EtcdProcess.bytes(key)))
           .toList();
 
   final ServerCluster servers;
@@ -23,7 +25,7 @@ final class EtcdApiCluster implements AutoCloseable {
 
   /// Starts the servers, but no gateway.
   EtcdApiCluster(Path folder, int nodes) throws IOException, InterruptedException {
-    servers = ServerCluster.start(folder, nodes, Topology.ONE_REGION, SPLITS, Set.of());
+    servers = ServerCluster.start(Files.createDirectories(folder), nodes, Topology.ONE_REGION, SPLITS, Set.of());
   }
 
   /// Starts the gateways, and returns their URLs.

@@ -59,7 +59,7 @@ class EtcdKubernetesIT {
         assertEquals(secrets.get("items"), api.get("secrets").get("items"));
         String old = "secrets?resourceVersionMatch=Exact&resourceVersion=" + version(secrets);
         Look.await("the old list is compacted", () -> api.send("GET", old, "").statusCode() == 410);
-        JsonNode expired = api.watch("secrets", version(secrets), 1).getFirst();
+        JsonNode expired = api.watch("secrets", version(secrets.at("/items/0")), 1).getFirst();
         assertEquals(410, expired.at("/object/code").asInt(), expired::toString);
       }
     }

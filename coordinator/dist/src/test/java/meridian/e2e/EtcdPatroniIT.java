@@ -70,7 +70,7 @@ class EtcdPatroniIT {
       ChildProcess.run(List.of("chown", "nobody", folder.toString()), folder);
     }
 
-    try (var cluster = new EtcdApiCluster(Files.createDirectory(folder.resolve("meridian")), 1)) {
+    try (var cluster = new EtcdApiCluster(folder.resolve("meridian"), 1)) {
       String hosts = String.join(",", cluster.serve()).replace("http://", "");
       try (var first = new Member("first", hosts)) {
         first.process.await("lead", TIMEOUT, () -> first.is("master"));

@@ -75,13 +75,22 @@ final class EtcdProcess implements AutoCloseable {
   }
 
   JsonNode call(String path, Map<String, ?> body) throws Exception {
-    var request =
-        HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
-            .timeout(Duration.ofMinutes(1))
-            .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)));
-    var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return call(url, path, body);
+  }
+
+  /// Calls any server of the etcd API.
+  JsonNode call(String server, String path, Map<String, ?> body) throws Exception {
+    var response = send(server, path, body);
     assertEquals(200, response.statusCode(), response.body());
     return JSON.readTree(response.body());
+  }
+
+  HttpResponse<String> send(String server, String path, Map<String, ?> body) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create(server + "/v3/" + path))
+            .timeout(Duration.ofMinutes(1))
+            .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)));
+    return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   static byte[] bytes(String text) {

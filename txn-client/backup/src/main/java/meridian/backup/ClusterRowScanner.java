@@ -134,9 +134,8 @@ public final class ClusterRowScanner implements RowIterator {
       return Optional.empty();
     }
     EntryWithLifetime row = page.next();
-    Entry entry = row.entry();
-    last = Optional.of(entry);
-    return Optional.of(Row.of(entry.key(), Optional.of(entry.value()), row.lifetime()));
+    last = Optional.of(row.entry());
+    return Optional.of(Row.of(row));
   }
 
   private Next take() {

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Optional;
+import meridian.client.EntryWithLifetime;
 import meridian.model.Key;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
@@ -11,6 +12,7 @@ import meridian.model.Limits;
 import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.txn.Entry;
 
 /// A key and its value, which is empty if the key was deleted since the previous backup.
 ///
@@ -29,12 +31,21 @@ public record Row(Key key, Optional<Value> value, Optional<Timestamp> deadline) 
   /// Converts a version of a key to a backup row. Leases and their keys count as deleted, because
   /// no holder would renew them in a restored cluster. So do a federation's request results, which
   /// have no deadline, and which only their own members may write.
-  public static Row of(Key key, Optional<Value> value, Lifetime lifetime) {
+  ///
+  /// @param written the version's timestamp
+  public static Row of(Key key, Optional<Value> value, Lifetime lifetime, Timestamp written) {
     return lifetime instanceof Lifetime.Leased
             || LeaseSpace.contains(key)
+            || EtcdCopies.isTransient(key)
             || (lifetime.isNone() && RequestResults.ALL.contains(key))
         ? new Row(key, Optional.empty())
-        : new Row(key, value, lifetime.deadline());
+        : new Row(key, value.map(stored -> EtcdCopies.portable(key, stored, written)), lifetime.deadline());
+  }
+
+  /// Converts a row of a scan, as above.
+  public static Row of(EntryWithLifetime scanned) {
+    Entry entry = scanned.entry();
+    return of(entry.key(), Optional.of(entry.value()), scanned.lifetime(), entry.version().orElseThrow());
   }
 
   /// Writes the form that `docs/reference/backup-format.md` describes.

@@ -23,6 +23,7 @@ import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
 import meridian.model.UserSpace;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,6 @@ class ClusterRowScannerTest {
   }
 
   private static Optional<Value> backedUp(Key key) {
-    return Row.of(key, Optional.of(Value.EMPTY), Lifetime.none()).value();
+    return Row.of(key, Optional.of(Value.EMPTY), Lifetime.none(), Timestamp.ZERO).value();
   }
 }

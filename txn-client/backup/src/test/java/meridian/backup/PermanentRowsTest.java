@@ -19,7 +19,7 @@ class PermanentRowsTest {
   void aBackupOmitsAFederationsRequestResults() {
     Key result = RequestResults.key(1, "ada", "1");
     assertEquals(
-        Optional.empty(), Row.of(result, Optional.of(Value.EMPTY), Lifetime.none()).value());
+        Optional.empty(), Row.of(result, Optional.of(Value.EMPTY), Lifetime.none(), Timestamp.ZERO).value());
   }
 
   private static final Optional<Value> VALUE = Optional.of(Value.utf8("v"));

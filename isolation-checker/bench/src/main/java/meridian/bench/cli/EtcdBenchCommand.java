@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.bench.BenchmarkException;
 import meridian.bench.peer.EtcdExecutable;
 import meridian.bench.suite.EtcdApiBench;
+import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +28,7 @@ final class EtcdBenchCommand extends ComparisonCommand {
 
   @Override
   Key keyPrefix() {
-    return EtcdApiBench.KEY_PREFIX;
+    return EtcdSpace.KEYS;
   }
 
   @Override

@@ -15,6 +15,7 @@ import meridian.harness.etcd.EtcdHistory.Entry;
 import meridian.harness.etcd.EtcdHistory.Read;
 import meridian.harness.workload.Findings;
 import meridian.harness.workload.RunNamespace;
+import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.net.HostPort;
 
@@ -49,7 +50,7 @@ public final class EtcdWorkload {
   /// Returns shard boundaries that divide the workload's keys.
   public static List<Key> splits() {
     return Stream.of("h", "p")
-        .map(letter -> Key.wrap(("\377etcd/k/" + PREFIX + letter).getBytes(java.nio.charset.StandardCharsets.ISO_8859_1)))
+        .map(letter -> EtcdSpace.stored(Key.utf8(PREFIX + letter).unsafeBytes()))
         .toList();
   }
 

@@ -35,6 +35,13 @@ final class EtcdOptions {
           "Only etcd's keys with this prefix: text, a tuple, or 0x and hexadecimal digits.")
   private String prefix = "";
 
+  @Option(
+      names = "--into",
+      paramLabel = "KIND",
+      description =
+          "keys (the default) makes ordinary keys. etcd makes keys of the etcd API, with their revisions and leases.")
+  private Destination into = Destination.keys;
+
   @Option(names = "--follow", description = "Keep applying etcd's changes until the cutover.")
   private boolean follows;
 
@@ -52,7 +59,7 @@ final class EtcdOptions {
 
   @Option(
       names = "--forget",
-      description = "Only remove the stored progress of the import from etcd. Its keys remain.")
+      description = "Only remove the stored progress of the import from etcd. Its keys remain, except those of an unfinished --into etcd.")
   private boolean forgets;
 
   @Option(
@@ -89,6 +96,12 @@ final class EtcdOptions {
       description = "A file with that user's password (default: the password in ETCDCTL_PASSWORD).")
   private Optional<Path> passwordFile = Optional.empty();
 
+  /// The kind of keys that an import makes.
+  enum Destination {
+    keys,
+    etcd
+  }
+
   boolean isSelected() {
     return urls.isPresent() || forgets;
   }
@@ -103,7 +116,7 @@ final class EtcdOptions {
       throw usage(
           "use only one of --follow, --cutover and --forget, and --forget without --replace");
     }
-    var scope = new ImportScope(KeyUtils.parse(prefix));
+    var scope = new ImportScope(KeyUtils.parse(prefix), into == Destination.etcd);
     if (forgets) {
       try (Database database = cluster.get()) {
         err.println(

@@ -54,7 +54,8 @@ import tools.jackson.databind.ObjectMapper;
       "  meridian import --connect localhost:7101 --from all.jsonl",
       "  zcat orders.csv.gz | meridian import --connect localhost:7101 --format csv --bad skip",
       "  meridian import --connect localhost:7101 --from-etcd localhost:2379 --follow",
-      "  meridian import --connect localhost:7101 --from-etcd localhost:2379 --cutover"
+      "  meridian import --connect localhost:7101 --from-etcd localhost:2379 --cutover",
+      "  meridian import --connect localhost:7101 --from-etcd localhost:2379 --into etcd"
     })
 public final class ImportCommand extends ImportExportCommand {
   @Option(

@@ -36,6 +36,7 @@ final class Comparison {
   record Totals(long keys, long leased, long skipped, long differences, List<String> examples) {}
 
   private final EtcdScan source;
+  private final ImportScope scope;
   private final ProgressReporter progress;
   private final Consumer<Difference> listener;
   private final boolean leasedKeysMayExpire;
@@ -48,13 +49,14 @@ final class Comparison {
 
   private Comparison(
       EtcdScan source,
-      ImportState state,
+      ImportTarget target,
       ProgressReporter progress,
       Consumer<Difference> listener) {
     this.source = source;
+    this.scope = target.scope();
     this.progress = progress;
     this.listener = listener;
-    this.leasedKeysMayExpire = state.phase() == ImportState.Phase.CONVERTING_LEASES;
+    this.leasedKeysMayExpire = target.state().phase() == ImportState.Phase.CONVERTING_LEASES;
   }
 
   /// @param listener may repair each difference, because the cluster's scan has passed its key
@@ -63,7 +65,7 @@ final class Comparison {
       ImportTarget target,
       ProgressReporter progress,
       Consumer<Difference> listener) {
-    var pass = new Comparison(source, target.state(), progress, listener);
+    var pass = new Comparison(source, target, progress, listener);
     pass.advance();
     target.forEachRow(pass::compare);
     pass.reportMissing(KeyRange.ALL);
@@ -74,22 +76,23 @@ final class Comparison {
   private void compare(EntryWithLifetime stored) {
     Key key = stored.entry().key();
     reportMissing(KeyRange.of(Key.EMPTY, key));
-    if (next.isEmpty() || !next.get().key().equals(key)) {
+    if (next.isEmpty() || !scope.stored(next.get().key()).equals(key)) {
       report(new Difference(new Row(key, Optional.empty()), false));
       return;
     }
     EtcdEntry entry = next.get();
-    if (!entry.value().orElseThrow().equals(stored.entry().value())
+    Row row = scope.row(entry);
+    if (!row.value().orElseThrow().equals(stored.entry().value())
         || !(stored.lifetime().isNone() || mayExpire(entry))) {
-      report(new Difference(entry.row(), false));
+      report(new Difference(row, false));
     }
     advance();
   }
 
   private void reportMissing(KeyRange passed) {
-    while (next.isPresent() && passed.contains(next.get().key())) {
+    while (next.isPresent() && passed.contains(scope.stored(next.get().key()))) {
       if (!mayExpire(next.get())) {
-        report(new Difference(next.get().row(), true));
+        report(new Difference(scope.row(next.get()), true));
       }
       advance();
     }
@@ -108,7 +111,7 @@ final class Comparison {
 
   private void advance() {
     next = source.next();
-    while (next.isPresent() && ImportScope.complaintAbout(next.get().row()).isPresent()) {
+    while (next.isPresent() && scope.complaintAbout(next.get()).isPresent()) {
       skipped++;
       next = source.next();
     }

@@ -157,6 +157,7 @@ public final class EtcdImport {
       checkKeys(revision);
     }
     target.claim(
+        replaces,
         found -> {
           found.ifPresent(state -> checkResumable(state, mode));
           return found
@@ -218,7 +219,7 @@ public final class EtcdImport {
     long bad = 0;
     EtcdScan scan = etcd.scan(keys, revision);
     for (var entry = scan.next(); entry.isPresent(); entry = scan.next()) {
-      Optional<String> complaint = ImportScope.complaintAbout(entry.get().row());
+      Optional<String> complaint = target.scope().complaintAbout(entry.get());
       if (complaint.isPresent()) {
         err.println("cannot import " + complaint.get());
         bad++;
@@ -336,9 +337,9 @@ public final class EtcdImport {
       if (kept.isPresent() && kept.get().key().equals(entry.key())) {
         kept = after.next();
       } else if (entry.isLeased()
-          && (entry.lease() == endedLease || etcd.remaining(entry.lease()).isEmpty())) {
+          && (entry.lease() == endedLease || etcd.lease(entry.lease()).isEmpty())) {
         endedLease = entry.lease();
-      } else if (ImportScope.complaintAbout(entry.row()).isEmpty()) {
+      } else if (target.scope().complaintAbout(entry).isEmpty()) {
         return Optional.of(entry.key());
       }
     }
@@ -346,12 +347,14 @@ public final class EtcdImport {
   }
 
   private Summary finish(Comparison.Totals totals) {
-    if (totals.leased() > 0) {
+    if (target.scope().isForEtcdApi()) {
+      new LeaseCopier(etcd, target).run(new ProgressReporter(err, "copied the leases in"));
+    } else if (totals.leased() > 0) {
       target.commit(target.state().in(Phase.CONVERTING_LEASES));
       new LeaseConverter(etcd, target).run(new ProgressReporter(err, "set the deadlines of"));
     }
     target.confirm();
-    target.commit(target.state().in(Phase.FINISHED).withCutover(false));
+    target.finish();
     target.confirm(); // a recovery may have kept this commit, and lost earlier ones
     return new Summary(target.state().revision(), totals.keys(), totals.leased(), totals.skipped());
   }

@@ -140,7 +140,7 @@ public final class EtcdctlJson implements RowParser {
             key + " has a lease, whose remaining time only --from-etcd can import");
       }
       var row = new Row(key, Optional.of(value));
-      return ImportScope.complaintAbout(row)
+      return ImportScope.complaintAboutOrdinary(row)
           .<Parsed>map(Parsed.Bad::new)
           .orElseGet(() -> new Parsed.Good(TextRow.of(row)));
     } catch (IllegalArgumentException notBase64) {

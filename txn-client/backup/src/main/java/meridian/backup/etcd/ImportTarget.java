@@ -1,7 +1,6 @@
 package meridian.backup.etcd;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -9,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.backup.BackupException;
 import meridian.backup.EpochCheck;
+import meridian.backup.EtcdCopies;
 import meridian.backup.RequestRetrier;
 import meridian.backup.Row;
 import meridian.client.Database;
@@ -18,15 +18,18 @@ import meridian.client.ReadOptions;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.exit.ExitCode;
+import meridian.model.EtcdSpace;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
+import meridian.model.Value;
 
 /// The cluster's side of an import. Each transaction checks and advances the stored [ImportState],
 /// so a run that another has superseded writes nothing more.
 public final class ImportTarget {
   private static final int UNKNOWN_OUTCOMES_MAX = 4;
+  private static final Value CLOSER = Value.utf8("import");
 
   /// Another run has claimed the import.
   static final class SupersededException extends RuntimeException {
@@ -39,7 +42,7 @@ public final class ImportTarget {
   private Optional<ImportState> owned = Optional.empty();
 
   public ImportTarget(Database database, ImportScope scope) {
-    this.database = database.at(Isolation.STRICT_SERIALIZABLE);
+    this.database = (scope.isForEtcdApi() ? database.withReservedKeys() : database).at(Isolation.STRICT_SERIALIZABLE);
     this.scope = scope;
     this.epoch = new RequestRetrier().retry(() -> EpochCheck.begin(database));
   }
@@ -64,20 +67,27 @@ public final class ImportTarget {
         .map(ImportState::decode);
   }
 
-  /// Removes the stored state, and returns whether there was one.
+  /// Removes the stored state, and returns whether there was one. An unfinished copy for the etcd
+  /// API is removed too, since no client could ever use or delete it.
   public boolean forget() {
     return database.transaction(
         tx -> {
           boolean exists = tx.get(scope.stateKey()).isPresent();
           tx.delete(scope.stateKey());
+          if (scope.isForEtcdApi() && tx.get(EtcdSpace.CLOSED).equals(Optional.of(CLOSER))) {
+            tx.deleteRange(KeyRange.prefix(EtcdSpace.KEYS));
+            tx.deleteRange(KeyRange.prefix(EtcdSpace.LEASES));
+            EtcdCopies.open(tx, 0, Optional.empty());
+          }
           return exists;
         });
   }
 
   /// Makes this run the owner.
   ///
+  /// @param replaces whether the scope may have keys that no run of this import has written
   /// @param decide returns the state to continue from, given the stored one
-  void claim(Function<Optional<ImportState>, ImportState> decide) {
+  void claim(boolean replaces, Function<Optional<ImportState>, ImportState> decide) {
     String owner = UUID.randomUUID().toString();
     advance(
         tx -> {
@@ -88,19 +98,30 @@ public final class ImportTarget {
             return found.get();
           }
           ImportState next = decide.apply(found).withOwner(owner, 0);
+          if (scope.isForEtcdApi()) {
+            closeEtcdApi(tx, found.isPresent() || replaces);
+          }
           tx.put(scope.stateKey(), next.encode());
           return next;
         });
   }
 
+  private void closeEtcdApi(Transaction tx, boolean mayHaveKeys) {
+    for (KeyRange range : mayHaveKeys ? scope.restOfEtcdApi() : List.of(KeyRange.prefix(EtcdSpace.KEYS))) {
+      for (var entry : tx.scan(range).limit(1).list()) {
+        throw new BackupException(
+            ExitCode.CANNOT_CREATE,
+            "the etcd API already has the key %s, and an import must be its only content: delete such keys, or omit --prefix and add --replace"
+                .formatted(Key.wrap(EtcdSpace.visible(entry.key()))));
+      }
+    }
+    EtcdCopies.close(tx, CLOSER);
+  }
+
   private void refuseOverlap(Transaction tx) {
     for (var entry : tx.scan(KeyRange.prefix(ImportScope.STATES)).list()) {
-      var other =
-          new ImportScope(
-              Key.wrap(
-                  Arrays.copyOfRange(
-                      entry.key().unsafeBytes(), ImportScope.STATES.size(), entry.key().size())));
-      if (other.range().overlaps(scope.range())) {
+      var other = ImportScope.ofState(entry.key());
+      if (other.overlaps(scope)) {
         throw new BackupException(
             ExitCode.CANNOT_CREATE,
             "an import of %s overlaps this one: use the same --prefix, or remove that import with --forget"
@@ -110,23 +131,38 @@ public final class ImportTarget {
   }
 
   void commit(ImportState after) {
-    commit(new PendingWrites(), after);
+    commit(new PendingWrites(scope), after);
   }
 
   /// Commits the writes and the state atomically, and clears the writes.
   void commit(PendingWrites writes, ImportState after) {
+    commit(writes::writeTo, after);
+    writes.clear();
+  }
+
+  /// Marks the import as finished, and lets the etcd API serve its keys.
+  void finish() {
+    commit(
+        tx -> {
+          if (scope.isForEtcdApi()) {
+            EtcdCopies.open(tx, state().revision(), Optional.of(Value.number(LeaseCopier.CLOCK)));
+          }
+        },
+        state().in(ImportState.Phase.FINISHED).withCutover(false));
+  }
+
+  private void commit(Consumer<Transaction> writes, ImportState after) {
     ImportState next = after.withOwner(state().owner(), state().commits() + 1);
     advance(
         tx -> {
           Optional<ImportState> found = read(tx);
           if (!found.equals(Optional.of(next))) {
             checkOwned(found);
-            writes.writeTo(tx);
+            writes.accept(tx);
             tx.put(scope.stateKey(), next.encode());
           }
           return next;
         });
-    writes.clear();
   }
 
   /// Leaves the import without an owner after a failed cutover, so that a follower resumes.
@@ -143,7 +179,7 @@ public final class ImportTarget {
 
   /// Commits the rows that a producer passes to its argument, in batches.
   void load(Consumer<Consumer<Row>> producer) {
-    var writes = new PendingWrites();
+    var writes = new PendingWrites(scope);
     producer.accept(
         row -> {
           writes.add(row);
@@ -196,7 +232,7 @@ public final class ImportTarget {
   /// includes leased keys.
   void forEachRow(Consumer<EntryWithLifetime> action) {
     var retrier = new RequestRetrier();
-    for (KeyRange part : ImportScope.unreserved(scope.range())) {
+    for (KeyRange part : scope.writable(scope.storedRange())) {
       var pages = database.pagesWithLifetimes(part, ReadOptions.STRICT, retrier::progressed);
       for (var page = retrier.retry(pages::get);
           !page.isEmpty();

@@ -1,5 +1,6 @@
 package meridian.backup.etcd;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import meridian.backup.ProgressReporter;
@@ -31,7 +32,7 @@ final class LeaseConverter {
         write ->
             entries.forEach(
                 entry -> {
-                  if (entry.isLeased() && ImportScope.complaintAbout(entry.row()).isEmpty()) {
+                  if (entry.isLeased() && target.scope().complaintAbout(entry).isEmpty()) {
                     Optional<Timestamp> deadline = deadline(entry.lease());
                     write.accept(
                         new Row(
@@ -50,7 +51,8 @@ final class LeaseConverter {
     return deadlines.computeIfAbsent(
         lease,
         id ->
-            etcd.remaining(id)
+            etcd.lease(id)
+                .map(found -> Duration.ofSeconds(found.remainingSeconds()))
                 .map(
                     left ->
                         target.now().plusMillis(Math.min(left.toMillis(), Limits.TTL_MILLIS_MAX))));

@@ -22,9 +22,19 @@ final class PendingWrites {
   private static final int KEYS_MAX = Limits.TXN_KEYS_MAX - 100;
   private static final int BYTES_MAX = Limits.TXN_BYTES_MAX - 64 * 1024;
 
+  private final ImportScope scope;
   private final NavigableMap<Key, Row> rows = new TreeMap<>();
   private Optional<KeyRange> deleted = Optional.empty();
   private long bytes;
+
+  PendingWrites(ImportScope scope) {
+    this.scope = scope;
+  }
+
+  /// Deletes a range, in place of any earlier range, before the rows are written.
+  void delete(KeyRange range) {
+    deleted = Optional.of(range);
+  }
 
   void add(Row row) {
     Row replaced = rows.put(row.key(), row);
@@ -62,7 +72,7 @@ final class PendingWrites {
   }
 
   void writeTo(Transaction tx) {
-    deleted.ifPresent(span -> ImportScope.unreserved(span).forEach(tx::deleteRange));
+    deleted.ifPresent(span -> scope.writable(span).forEach(tx::deleteRange));
     for (Row row : rows.values()) {
       if (row.value().isEmpty()) {
         tx.delete(row.key());

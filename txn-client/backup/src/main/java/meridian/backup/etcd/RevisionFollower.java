@@ -30,7 +30,7 @@ final class RevisionFollower {
   private final KeyRange keys;
   private final boolean skipsBad;
   private final PrintWriter err;
-  private final PendingWrites writes = new PendingWrites();
+  private final PendingWrites writes;
   private final Backlog backlog = new Backlog();
 
   /// The last revision that was received completely.
@@ -47,6 +47,7 @@ final class RevisionFollower {
     this.etcd = etcd;
     this.target = target;
     this.keys = target.scope().range();
+    this.writes = new PendingWrites(target.scope());
     this.skipsBad = skipsBad;
     this.err = err;
     this.received = target.state().revision();
@@ -82,9 +83,13 @@ final class RevisionFollower {
 
   private void add(EtcdEntry entry) {
     isWithinRevision = true;
-    Row row = entry.row();
-    Optional<String> complaint = ImportScope.complaintAbout(row);
-    if (complaint.isPresent() && row.value().isPresent()) {
+    ImportScope scope = target.scope();
+    Optional<String> complaint = scope.complaintAbout(entry);
+    if (complaint.isEmpty()) {
+      Row row = scope.row(entry);
+      makeRoom(row, entry.revision());
+      writes.add(row);
+    } else if (entry.value().isPresent()) {
       if (!skipsBad) {
         throw new BackupException(
             ExitCode.DATA,
@@ -92,17 +97,14 @@ final class RevisionFollower {
                 .formatted(entry.revision(), complaint.get()));
       }
       err.println("cannot import " + complaint.get());
-      row = new Row(entry.key(), Optional.empty()); // an outdated value must not remain
-    }
-    if (ImportScope.complaintAbout(row).isEmpty()) {
-      makeRoom(row, entry.revision());
-      writes.add(row);
+      // An outdated value must not remain.
+      add(new EtcdEntry(entry.key(), Optional.empty(), entry.revision(), 0, 0, 0));
     }
   }
 
   private void makeRoom(Row row, long revision) {
     if (!writes.hasRoomFor(row)) {
-      writes.mergeDeletions(span -> etcd.count(span, revision) == 0);
+      writes.mergeDeletions(span -> etcd.count(target.scope().inEtcd(span), revision) == 0);
     }
     if (!writes.hasRoomFor(row)) {
       err.println(

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.backup.EtcdCopies;
 import meridian.backup.Row;
 import meridian.backup.Ticker;
 import meridian.backup.TimestampText;
@@ -114,10 +115,10 @@ public final class ContinuousBackupRun implements FeedReader.Sink {
   @Override
   public void add(Revision revision) {
     for (Change change : revision.changes()) {
-      if (!LeaseSpace.contains(change.key())) {
+      if (!LeaseSpace.contains(change.key()) && !EtcdCopies.isTransient(change.key())) {
         versions.add(
             new ChangeLogSegment.Version(
-                revision.timestamp(), Row.of(change.key(), change.value(), change.lifetime())));
+                revision.timestamp(), Row.of(change.key(), change.value(), change.lifetime(), revision.timestamp())));
         heapBytes += versions.getLast().heapBytes();
       }
     }

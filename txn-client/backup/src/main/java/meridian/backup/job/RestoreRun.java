@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
 import meridian.backup.ClusterRowScanner;
+import meridian.backup.EtcdCopies;
 import meridian.backup.KeyMapping;
 import meridian.backup.PermanentRows;
 import meridian.backup.ProgressReporter;
@@ -31,6 +32,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.txn.Entry;
 
 /// Writes a backup into a cluster. The target range must be empty or hold part of the same backup,
 /// which lets a run resume an interrupted one.
@@ -86,6 +88,7 @@ public final class RestoreRun {
   /// Throws if the target has other data than the backup's. Writes nothing.
   public void check() throws IOException {
     refuseLongKeys();
+    var _ = EtcdRestore.of(database, backup, mapping, true);
     if (!isTargetEmpty()) {
       refuseOtherData();
     }
@@ -113,6 +116,7 @@ public final class RestoreRun {
           "the prefix %s overlaps the keys of SQL, which begin with sql: use --table, a longer prefix, --as, or a full restore"
               .formatted(mapping.to()));
     }
+    var _ = EtcdRestore.of(database, backup, mapping, false);
     boolean merges = mapping.from().equals(mapping.to());
     var differing = new LongAdder();
     var overtaken = new LongAdder();
@@ -144,6 +148,7 @@ public final class RestoreRun {
       BatchWriter writer, Consumer<Change> onOtherData, boolean comparesFirst, Runnable ifEmpty)
       throws IOException {
     refuseLongKeys();
+    Optional<EtcdRestore> etcd = EtcdRestore.of(database, backup, mapping, true);
     // Witnesses are keys that are reread at the end, to detect that the cluster was replaced during
     // the restore. They are the first non-expiring key found in the target, and the first one
     // written.
@@ -174,21 +179,39 @@ public final class RestoreRun {
         };
     if (isEmpty) {
       ifEmpty.run();
+    }
+    etcd.ifPresent(EtcdRestore::close);
+    if (isEmpty) {
       putAll(writer, put);
     } else {
       putMissing(put, onOtherData);
     }
     writer.finish();
     confirmCluster(witnesses);
+    if (etcd.isPresent()) {
+      etcd.get().open();
+    }
     return written.sum();
   }
 
   private boolean isTargetEmpty() {
-    return database.scanInPieces(target).limit(1).stream().findAny().isEmpty();
+    Optional<Entry> first = database.scanInPieces(target).limit(1).stream().findAny();
+    // A gateway that serves the etcd API writes a few rows even into an empty cluster.
+    return first.isEmpty()
+        || (EtcdCopies.isBookkeeping(first.get().key())
+            && database.scanInPieces(target).stream().map(Entry::key).allMatch(EtcdCopies::isBookkeeping));
+  }
+
+  private RowIterator targetRows(ProgressReporter progress) {
+    return io.reader().apply(target, progress).without(EtcdCopies::isBookkeeping);
+  }
+
+  private RowIterator selected(RowIterator rows) {
+    return selection.apply(rows).without(EtcdCopies::isBookkeeping);
   }
 
   private void putAll(BatchWriter writer, Consumer<Row> put) throws IOException {
-    try (var lanes = new RestoreLanes(backup, selection, mapping)) {
+    try (var lanes = new RestoreLanes(backup, this::selected, mapping)) {
       for (var row = lanes.next(); row.isPresent(); row = lanes.next()) {
         put.accept(row.get());
         if (writer.isBetweenBatches()) {
@@ -211,7 +234,7 @@ public final class RestoreRun {
   }
 
   private Optional<Key> firstPermanentKey() throws IOException {
-    try (RowIterator rows = io.reader().apply(target, ProgressReporter.silent())) {
+    try (RowIterator rows = targetRows(ProgressReporter.silent())) {
       Optional<Row> row = rows.next();
       while (row.flatMap(Row::deadline).isPresent()) {
         row = rows.next();
@@ -266,7 +289,6 @@ public final class RestoreRun {
 
   /// Returns the differences between the cluster and the backup.
   private RowDiff changes(ProgressReporter progress) throws IOException {
-    RowIterator there = io.reader().apply(target, progress);
-    return new RowDiff(there, mapping.apply(selection.apply(backup.rows(mapping.from()))));
+    return new RowDiff(targetRows(progress), mapping.apply(selected(backup.rows(mapping.from()))));
   }
 }

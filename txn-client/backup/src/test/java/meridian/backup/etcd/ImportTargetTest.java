@@ -23,13 +23,13 @@ class ImportTargetTest {
   private static final Key KEY = Key.utf8("a/1");
 
   private static ImportTarget claim(Database db, String prefix) {
-    var target = new ImportTarget(db, new ImportScope(Key.utf8(prefix)));
-    target.claim(found -> found.orElse(ImportState.begin("c", 1)));
+    var target = new ImportTarget(db, new ImportScope(Key.utf8(prefix), false));
+    target.claim(false, found -> found.orElse(ImportState.begin("c", 1)));
     return target;
   }
 
   private static void apply(ImportTarget target, long revision) {
-    var writes = new PendingWrites();
+    var writes = new PendingWrites(target.scope());
     writes.add(new Row(KEY, Optional.of(Value.number(revision))));
     target.commit(writes, target.state().at(revision));
   }

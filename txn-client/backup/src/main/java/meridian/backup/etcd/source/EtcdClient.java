@@ -5,6 +5,9 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.meridian.etcd.AuthenticateRequest;
 import dev.meridian.etcd.AuthenticateResponse;
+import dev.meridian.etcd.LeaseLeasesRequest;
+import dev.meridian.etcd.LeaseLeasesResponse;
+import dev.meridian.etcd.LeaseStatus;
 import dev.meridian.etcd.LeaseTimeToLiveRequest;
 import dev.meridian.etcd.LeaseTimeToLiveResponse;
 import dev.meridian.etcd.RangeRequest;
@@ -18,6 +21,7 @@ import io.vertx.core.Vertx;
 import io.vertx.grpc.client.GrpcClientOptions;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -90,8 +94,16 @@ public final class EtcdClient implements AutoCloseable {
     return new EtcdScan(this::range, request(keys, revision).setKeysOnly(true));
   }
 
-  /// Returns a lease's remaining time, rounded up, or empty if it has ended.
-  public Optional<Duration> remaining(long lease) {
+  /// Returns the IDs of all leases.
+  public List<Long> leases() {
+    LeaseLeasesResponse response =
+        retry(() -> start("Lease/LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), LeaseLeasesResponse.parser()).take());
+    checkCluster(response.getHeader());
+    return response.getLeasesList().stream().map(LeaseStatus::getID).toList();
+  }
+
+  /// Returns a lease, or empty if it has ended.
+  public Optional<EtcdLease> lease(long lease) {
     LeaseTimeToLiveResponse response =
         retry(
             () ->
@@ -105,7 +117,7 @@ public final class EtcdClient implements AutoCloseable {
     return response.getTTL() < 0
         ? Optional.empty()
         : Optional.of(
-            Duration.ofSeconds(Math.min(response.getTTL() + 1, response.getGrantedTTL())));
+            new EtcdLease(response.getGrantedTTL(), Math.min(response.getTTL() + 1, response.getGrantedTTL())));
   }
 
   /// Starts a watch of the changes after a revision. Only one may be open at a time.

@@ -11,12 +11,14 @@ import meridian.model.Value;
 /// @param value empty for a deletion
 /// @param revision the revision that wrote this version
 /// @param lease the lease's ID, or 0
-public record EtcdEntry(Key key, Optional<Value> value, long revision, long lease) {
+public record EtcdEntry(Key key, Optional<Value> value, long revision, long createRevision, long version, long lease) {
   static EtcdEntry of(KeyValue stored, boolean isDeleted) {
     return new EtcdEntry(
         Key.wrap(stored.getKey().toByteArray()),
         isDeleted ? Optional.empty() : Optional.of(Value.wrap(stored.getValue().toByteArray())),
         stored.getModRevision(),
+        stored.getCreateRevision(),
+        stored.getVersion(),
         stored.getLease());
   }
 
