@@ -25,7 +25,9 @@ final class EtcdApiCluster implements AutoCloseable {
 
   /// Starts the servers, but no gateway.
   EtcdApiCluster(Path folder, int nodes) throws IOException, InterruptedException {
-    servers = ServerCluster.start(Files.createDirectories(folder), nodes, Topology.ONE_REGION, SPLITS, Set.of());
+    servers =
+        ServerCluster.start(
+            Files.createDirectories(folder), nodes, Topology.ONE_REGION, SPLITS, Set.of());
   }
 
   /// Starts the gateways, and returns their URLs.

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class EtcdClientsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final Path CLIENTS = Path.of("src/test/etcd-clients");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
@@ -35,7 +34,7 @@ class EtcdClientsIT {
     try (var etcd = new EtcdProcess(folder.resolve("etcd"));
         var cluster = new EtcdApiCluster(folder, 1)) {
       String urls = String.join(",", cluster.serve());
-      List<String> script = List.of("bash", resource("use_etcdctl.sh").toString());
+      List<String> script = List.of("bash", CLIENTS.resolve("use_etcdctl.sh").toString());
       assertEquals(run(script, List.of(etcd.url())), run(script, List.of(urls)));
     }
   }
@@ -54,7 +53,7 @@ class EtcdClientsIT {
               "--enable-native-access=ALL-UNNAMED",
               "-cp",
               jars + "/*",
-              resource("use_jetcd.java").toString());
+              CLIENTS.resolve("use_jetcd.java").toString());
       assertEquals(run(program, List.of(etcd.url())), run(program, cluster.serve()));
     }
   }
@@ -63,7 +62,8 @@ class EtcdClientsIT {
   void theRecipesOfClientv3HoldWhileServersAndAGatewayAreKilled() throws Exception {
     Path program = buildGo();
     try (var cluster = new EtcdApiCluster(folder, 3);
-        var recipes = ChildProcess.start(join(List.of(program.toString()), cluster.serve()), log())) {
+        var recipes =
+            ChildProcess.start(join(List.of(program.toString()), cluster.serve()), log())) {
       ServerCluster servers = cluster.servers;
       awaitRounds(recipes);
       for (int node = 1; node <= 2; node++) {
@@ -84,7 +84,8 @@ class EtcdClientsIT {
 
   /// Waits for two reports, so that the second is of work that began after this call.
   private void awaitRounds(ChildProcess recipes) throws Exception {
-    long rounds = Files.readAllLines(log()).stream().filter(line -> line.startsWith("round")).count();
+    long rounds =
+        Files.readAllLines(log()).stream().filter(line -> line.startsWith("round")).count();
     recipes.awaitOutput("round " + (rounds + 2) + "\n", TIMEOUT);
   }
 
@@ -92,19 +93,15 @@ class EtcdClientsIT {
     Path go = Programs.find("go");
     Path library = Path.of(System.getenv().getOrDefault("GOPATH", ""), "src/go.etcd.io/etcd");
     assumeTrue(Files.exists(library), "needs Debian's golang-etcd-server-dev in $GOPATH");
-    Path source = resource("use_clientv3.go");
+    Path source = Files.copy(CLIENTS.resolve("use_clientv3.go"), folder.resolve("main.go"));
     if (Files.exists(library.resolve("client/v3"))) { // since etcd 3.5
-      Files.writeString(source, Files.readString(source).replace("etcd/clientv3", "etcd/client/v3"));
+      Files.writeString(
+          source, Files.readString(source).replace("etcd/clientv3", "etcd/client/v3"));
     }
     Path program = folder.resolve("use_clientv3");
-    ChildProcess.run(List.of(go.toString(), "build", "-o", program.toString(), source.toString()), folder);
+    ChildProcess.run(
+        List.of(go.toString(), "build", "-o", program.toString(), source.toString()), folder);
     return program;
-  }
-
-  private Path resource(String name) throws IOException {
-    try (InputStream in = getClass().getResourceAsStream(name)) {
-      return Files.write(folder.resolve(name), in.readAllBytes());
-    }
   }
 
   /// Runs a client to its successful end, and returns its standard output.
@@ -113,7 +110,9 @@ class EtcdClientsIT {
       String output =
           assertTimeoutPreemptively(
               TIMEOUT,
-              () -> new String(client.process().getInputStream().readAllBytes(), StandardCharsets.UTF_8),
+              () ->
+                  new String(
+                      client.process().getInputStream().readAllBytes(), StandardCharsets.UTF_8),
               client::logTail);
       assertEquals(0, client.process().waitFor(), () -> output + client.logTail());
       return output;

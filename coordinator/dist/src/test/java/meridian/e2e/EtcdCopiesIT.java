@@ -102,7 +102,9 @@ class EtcdCopiesIT {
     assertCompacted(last);
     assertTrue(put("a") > last);
     JsonNode held = call("lease/timetolive", Map.of("ID", lease, "keys", true));
-    assertEquals(etcd.call("lease/timetolive", Map.of("ID", lease, "keys", true)).get("keys"), held.get("keys"));
+    assertEquals(
+        etcd.call("lease/timetolive", Map.of("ID", lease, "keys", true)).get("keys"),
+        held.get("keys"));
     assertEquals(600, held.get("grantedTTL").asLong());
     assertTrue(call("lease/timetolive", Map.of("ID", keyless)).get("TTL").asLong() > 300);
   }
@@ -120,7 +122,9 @@ class EtcdCopiesIT {
   private InProcessCommand importing(String... options) {
     return new InProcessCommand(
         new ImportCommand(),
-        Stream.concat(Stream.of(connect(), "--from-etcd=" + etcd.url(), "--into=etcd"), Stream.of(options))
+        Stream.concat(
+                Stream.of(connect(), "--from-etcd=" + etcd.url(), "--into=etcd"),
+                Stream.of(options))
             .toArray());
   }
 
@@ -148,7 +152,8 @@ class EtcdCopiesIT {
   }
 
   private void assertCompacted(long revision) throws Exception {
-    String answer = etcd.send(url, "kv/range", Map.of("key", bytes("a"), "revision", revision)).body();
+    String answer =
+        etcd.send(url, "kv/range", Map.of("key", bytes("a"), "revision", revision)).body();
     assertTrue(answer.contains("required revision has been compacted"), answer);
   }
 }

@@ -54,7 +54,8 @@ class EtcdKubernetesIT {
         large = create(api, "configmaps", "large", "x".repeat(1024 * 1024));
         secrets = api.get("secrets");
       }
-      try (var api = new KubeApiServer(folder.resolve("kube"), urls, "--etcd-compaction-interval=2s")) {
+      try (var api =
+          new KubeApiServer(folder.resolve("kube"), urls, "--etcd-compaction-interval=2s")) {
         assertEquals(large, api.get("configmaps/large"));
         assertEquals(secrets.get("items"), api.get("secrets").get("items"));
         String old = "secrets?resourceVersionMatch=Exact&resourceVersion=" + version(secrets);
@@ -87,7 +88,11 @@ class EtcdKubernetesIT {
         api.get("events/moved");
         // A controller's next update carries the resource version that etcd has given.
         JsonNode updated =
-            api.call(200, "PUT", "configmaps/copied", object("copied", version(before.at("/items/0")), "3"));
+            api.call(
+                200,
+                "PUT",
+                "configmaps/copied",
+                object("copied", version(before.at("/items/0")), "3"));
         assertTrue(version(updated) > version(before));
         // A client that resumes from etcd's history is told to list again, and misses nothing.
         JsonNode resumed = api.watch("secrets", version(before.at("/items/0")), 1).getFirst();
@@ -136,10 +141,17 @@ class EtcdKubernetesIT {
       if (next.isEmpty()) {
         break;
       }
-      page = api.get(resource + "?limit=" + PAGE + "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8));
+      page =
+          api.get(
+              resource
+                  + "?limit="
+                  + PAGE
+                  + "&continue="
+                  + URLEncoder.encode(next, StandardCharsets.UTF_8));
     }
     assertEquals(
-        created.stream().map(EtcdKubernetesIT::version).toList(), listed.stream().sorted().toList());
+        created.stream().map(EtcdKubernetesIT::version).toList(),
+        listed.stream().sorted().toList());
     assertEquals(OBJECTS + 1, api.get(resource).get("items").size());
   }
 

@@ -26,27 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 class EtcdPatroniIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
-  private static final String CONFIGURATION =
-      """
-      scope: test
-      name: %s
-      restapi: {listen: "127.0.0.1:%d", connect_address: "127.0.0.1:%<d"}
-      etcd3: {hosts: "%s"}
-      bootstrap:
-        dcs: {ttl: 20, loop_wait: 2, retry_timeout: 8}
-        initdb: [no-sync, {auth: trust}, {locale: C}]
-      postgresql:
-        listen: 127.0.0.1:%d
-        connect_address: 127.0.0.1:%<d
-        bin_dir: %s
-        data_dir: %s/%1$s
-        pgpass: %6$s/%1$s.pgpass
-        parameters: {unix_socket_directories: "", fsync: off}
-        authentication:
-          superuser: {username: test}
-          replication: {username: test}
-      watchdog: {mode: "off"}
-      """;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
@@ -98,10 +77,7 @@ class EtcdPatroniIT {
 
     Member(String name, String hosts) throws IOException {
       this.name = name;
-      Path file =
-          Files.writeString(
-              folder.resolve(name + ".yaml"),
-              CONFIGURATION.formatted(name, restPort, hosts, sqlPort, postgres, folder));
+      Path file = Files.writeString(folder.resolve(name + ".yaml"), configuration(hosts));
       List<String> command = new ArrayList<>();
       if (IS_ROOT) {
         command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"));
@@ -111,6 +87,30 @@ class EtcdPatroniIT {
       builder.environment().put("PYTHONPATH", folder + "/python");
       builder.environment().put("HOME", folder.toString());
       process = ChildProcess.start(builder, folder.resolve(name + ".log"));
+    }
+
+    private String configuration(String hosts) {
+      return """
+      scope: test
+      name: %s
+      restapi: {listen: "127.0.0.1:%d", connect_address: "127.0.0.1:%<d"}
+      etcd3: {hosts: "%s"}
+      bootstrap:
+        dcs: {ttl: 20, loop_wait: 2, retry_timeout: 8}
+        initdb: [no-sync, {auth: trust}, {locale: C}]
+      postgresql:
+        listen: 127.0.0.1:%d
+        connect_address: 127.0.0.1:%<d
+        bin_dir: %s
+        data_dir: %s/%1$s
+        pgpass: %6$s/%1$s.pgpass
+        parameters: {unix_socket_directories: "", fsync: off}
+        authentication:
+          superuser: {username: test}
+          replication: {username: test}
+      watchdog: {mode: "off"}
+      """
+          .formatted(name, restPort, hosts, sqlPort, postgres, folder);
     }
 
     /// Whether the server runs in this role.

@@ -116,7 +116,8 @@ final class KubeApiServer implements AutoCloseable {
   /// Returns the first events after a resource version.
   List<JsonNode> watch(String resource, long after, int count) throws Exception {
     String path = resource + "?watch=true&timeoutSeconds=60&resourceVersion=" + after;
-    try (Stream<String> lines = http.send(request("GET", path, ""), BodyHandlers.ofLines()).body()) {
+    try (Stream<String> lines =
+        http.send(request("GET", path, ""), BodyHandlers.ofLines()).body()) {
       return lines.limit(count).map(JSON::readTree).toList();
     }
   }

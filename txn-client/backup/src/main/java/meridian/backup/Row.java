@@ -39,13 +39,17 @@ public record Row(Key key, Optional<Value> value, Optional<Timestamp> deadline) 
             || EtcdCopies.isTransient(key)
             || (lifetime.isNone() && RequestResults.ALL.contains(key))
         ? new Row(key, Optional.empty())
-        : new Row(key, value.map(stored -> EtcdCopies.portable(key, stored, written)), lifetime.deadline());
+        : new Row(
+            key,
+            value.map(stored -> EtcdCopies.portable(key, stored, written)),
+            lifetime.deadline());
   }
 
   /// Converts a row of a scan, as above.
   public static Row of(EntryWithLifetime scanned) {
     Entry entry = scanned.entry();
-    return of(entry.key(), Optional.of(entry.value()), scanned.lifetime(), entry.version().orElseThrow());
+    return of(
+        entry.key(), Optional.of(entry.value()), scanned.lifetime(), entry.version().orElseThrow());
   }
 
   /// Writes the form that `docs/reference/backup-format.md` describes.

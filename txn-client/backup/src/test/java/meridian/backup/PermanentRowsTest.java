@@ -19,7 +19,8 @@ class PermanentRowsTest {
   void aBackupOmitsAFederationsRequestResults() {
     Key result = RequestResults.key(1, "ada", "1");
     assertEquals(
-        Optional.empty(), Row.of(result, Optional.of(Value.EMPTY), Lifetime.none(), Timestamp.ZERO).value());
+        Optional.empty(),
+        Row.of(result, Optional.of(Value.EMPTY), Lifetime.none(), Timestamp.ZERO).value());
   }
 
   private static final Optional<Value> VALUE = Optional.of(Value.utf8("v"));

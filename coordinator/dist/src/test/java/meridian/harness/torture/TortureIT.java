@@ -136,6 +136,22 @@ class TortureIT {
     assertGatewayWasKilled();
   }
 
+  @Test
+  void theEtcdApiKeepsItsPromisesWhileNodesAndGatewaysCrash() throws Exception {
+    String said =
+        torture(
+            0,
+            "--gateways",
+            "--in-process=3",
+            "--seconds=15",
+            "--clients=2",
+            "--rate=60",
+            "--nemesis=kill,partition,clock",
+            "--workload=etcd");
+    assertHold(said, "etcd");
+    assertGatewayWasKilled();
+  }
+
   private static void assertHold(String said, String... workloads) {
     for (String name : workloads) {
       assertTrue(said.lines().anyMatch(line -> line.matches(name + " .* holds")), said);
@@ -174,6 +190,7 @@ class TortureIT {
 
   @Test
   void whatMakesNoSenseIsRefusedAndWhatIsNotThereIsNamed() throws Exception {
+    assertTrue(torture(64, "--workload", "etcd").contains("etcd needs --gateways"));
     assertTrue(torture(64, "--workload", "chess").contains("unknown value chess"));
     assertTrue(
         torture(64, "--in-process", "3", "--nemesis", "pause")

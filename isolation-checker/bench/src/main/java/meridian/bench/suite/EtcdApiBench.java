@@ -45,13 +45,15 @@ public record EtcdApiBench(
       ours.load();
       theirs.load();
       for (Workload workload : List.of(Workload.GET, Workload.PUT)) {
-        compare(workload.title(), ours, theirs, (client, time) -> perSecond(client, workload, time));
+        compare(
+            workload.title(), ours, theirs, (client, time) -> perSecond(client, workload, time));
       }
       compare(
           "eventMillis",
           ours,
           theirs,
-          (client, time) -> WatchBench.figure(WatchLoad.LATENCY, client.watch(WatchLoad.LATENCY, time)));
+          (client, time) ->
+              WatchBench.figure(WatchLoad.LATENCY, client.watch(WatchLoad.LATENCY, time)));
     }
   }
 
@@ -69,7 +71,8 @@ public record EtcdApiBench(
     var plan = new Plan(workload, clients, 0, time.toMillis(), System.nanoTime());
     Tally tally = client.run(plan, Loop.Watcher.until(() -> false));
     if (tally.unknown() > 0) {
-      throw new BenchmarkException("%d calls of %s failed".formatted(tally.unknown(), workload.title()));
+      throw new BenchmarkException(
+          "%d calls of %s failed".formatted(tally.unknown(), workload.title()));
     }
     return tally.perSecond();
   }

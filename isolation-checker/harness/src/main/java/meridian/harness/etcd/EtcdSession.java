@@ -105,11 +105,17 @@ public final class EtcdSession {
 
   private void fail(String what) {
     workload.findings.add(
-        Level.READ_COMMITTED, "%d seconds after the last fault, %s".formatted(FINISH_MAX.toSeconds(), what));
+        Level.READ_COMMITTED,
+        "%d seconds after the last fault, %s".formatted(FINISH_MAX.toSeconds(), what));
   }
 
   private List<String> keys(int count) {
-    return random.ints(0, KEYS).distinct().limit(count).mapToObj(n -> workload.key("etcd", n)).toList();
+    return random
+        .ints(0, KEYS)
+        .distinct()
+        .limit(count)
+        .mapToObj(n -> workload.key("etcd", n))
+        .toList();
   }
 
   private void writeSeveral() {
@@ -194,7 +200,8 @@ public final class EtcdSession {
             .getID();
     lease = Optional.of(new Lease(id, TTL.toNanos(), begun, OptionalLong.empty()));
     List<String> keys =
-        List.of(workload.key("leased", workload.unique()), workload.key("leased", workload.unique()));
+        List.of(
+            workload.key("leased", workload.unique()), workload.key("leased", workload.unique()));
     write(keys, List.of(), id, Optional.empty());
   }
 

@@ -250,8 +250,7 @@ final class HistoryCheck {
               () ->
                   Optional.ofNullable(revisionsByValue.get(write.request().value()))
                       .map(revision -> new Answer(revision, Long.MAX_VALUE)))
-          .ifPresent(
-              answer -> calls.add(new Call(write.begunNanos(), answer, !write.isRefused())));
+          .ifPresent(answer -> calls.add(new Call(write.begunNanos(), answer, !write.isRefused())));
     }
     List<Answer> known = new ArrayList<>(calls.stream().map(Call::answer).toList());
     history.watches().stream()

@@ -10,7 +10,12 @@ import meridian.harness.workload.ClientOutcome;
 /// locks. It checks its own results.
 interface SelfCheckingClient {
   List<String> NAMES =
-      List.of(WatchClient.NAME, LockClient.NAME, RequestIdClient.NAME, LargeTransactionClient.NAME, EtcdWorkload.NAME);
+      List.of(
+          WatchClient.NAME,
+          LockClient.NAME,
+          RequestIdClient.NAME,
+          LargeTransactionClient.NAME,
+          EtcdWorkload.NAME);
 
   /// Runs one iteration of the workload. May throw the client library's retriable and
   /// unknown-outcome exceptions.

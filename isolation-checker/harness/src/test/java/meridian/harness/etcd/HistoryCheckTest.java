@@ -166,7 +166,10 @@ class HistoryCheckTest {
 
   @Test
   void refusesAWriteThatTookEffectTwice() {
-    watch(41, events(new Event(50, "c", Optional.of(C2), Optional.of(new Entry("c", "v2", 20, 50, 3, 0)))));
+    watch(
+        41,
+        events(
+            new Event(50, "c", Optional.of(C2), Optional.of(new Entry("c", "v2", 20, 50, 3, 0)))));
     assertFinds("took effect twice");
   }
 
@@ -193,7 +196,10 @@ class HistoryCheckTest {
   @Test
   void refusesAWriteWhoseConditionIsFalse() {
     unanswered(guarded("v4", 20), 0);
-    watch(41, events(new Event(50, "c", Optional.of(C2), Optional.of(new Entry("c", "v4", 20, 50, 3, 0)))));
+    watch(
+        41,
+        events(
+            new Event(50, "c", Optional.of(C2), Optional.of(new Entry("c", "v4", 20, 50, 3, 0)))));
     assertFinds("its condition is false");
   }
 

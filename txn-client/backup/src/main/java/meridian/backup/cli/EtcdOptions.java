@@ -59,7 +59,8 @@ final class EtcdOptions {
 
   @Option(
       names = "--forget",
-      description = "Only remove the stored progress of the import from etcd. Its keys remain, except those of an unfinished --into etcd.")
+      description =
+          "Only remove the stored progress of the import from etcd. Its keys remain, except those of an unfinished --into etcd.")
   private boolean forgets;
 
   @Option(

@@ -42,7 +42,9 @@ public final class ImportTarget {
   private Optional<ImportState> owned = Optional.empty();
 
   public ImportTarget(Database database, ImportScope scope) {
-    this.database = (scope.isForEtcdApi() ? database.withReservedKeys() : database).at(Isolation.STRICT_SERIALIZABLE);
+    this.database =
+        (scope.isForEtcdApi() ? database.withReservedKeys() : database)
+            .at(Isolation.STRICT_SERIALIZABLE);
     this.scope = scope;
     this.epoch = new RequestRetrier().retry(() -> EpochCheck.begin(database));
   }
@@ -107,7 +109,8 @@ public final class ImportTarget {
   }
 
   private void closeEtcdApi(Transaction tx, boolean mayHaveKeys) {
-    for (KeyRange range : mayHaveKeys ? scope.restOfEtcdApi() : List.of(KeyRange.prefix(EtcdSpace.KEYS))) {
+    for (KeyRange range :
+        mayHaveKeys ? scope.restOfEtcdApi() : List.of(KeyRange.prefix(EtcdSpace.KEYS))) {
       for (var entry : tx.scan(range).limit(1).list()) {
         throw new BackupException(
             ExitCode.CANNOT_CREATE,

@@ -118,7 +118,8 @@ public final class ContinuousBackupRun implements FeedReader.Sink {
       if (!LeaseSpace.contains(change.key()) && !EtcdCopies.isTransient(change.key())) {
         versions.add(
             new ChangeLogSegment.Version(
-                revision.timestamp(), Row.of(change.key(), change.value(), change.lifetime(), revision.timestamp())));
+                revision.timestamp(),
+                Row.of(change.key(), change.value(), change.lifetime(), revision.timestamp())));
         heapBytes += versions.getLast().heapBytes();
       }
     }

@@ -63,7 +63,10 @@ record EtcdRestore(Database database, Backup backup) {
   }
 
   void close() {
-    database.transact(tx -> EtcdCopies.close(tx, CLOSER));
+    database.transact(
+        tx -> {
+          EtcdCopies.close(tx, CLOSER);
+        });
   }
 
   void open() throws IOException {

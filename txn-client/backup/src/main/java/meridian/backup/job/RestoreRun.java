@@ -199,7 +199,9 @@ public final class RestoreRun {
     // A gateway that serves the etcd API writes a few rows even into an empty cluster.
     return first.isEmpty()
         || (EtcdCopies.isBookkeeping(first.get().key())
-            && database.scanInPieces(target).stream().map(Entry::key).allMatch(EtcdCopies::isBookkeeping));
+            && database.scanInPieces(target).stream()
+                .map(Entry::key)
+                .allMatch(EtcdCopies::isBookkeeping));
   }
 
   private RowIterator targetRows(ProgressReporter progress) {

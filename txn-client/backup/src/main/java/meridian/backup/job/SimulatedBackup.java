@@ -152,8 +152,7 @@ public final class SimulatedBackup implements AutoCloseable {
   }
 
   private static Stream<Row> unleased(Stream<EntryWithLifetime> rows) {
-    return rows.map(Row::of)
-        .filter(row -> row.value().isPresent());
+    return rows.map(Row::of).filter(row -> row.value().isPresent());
   }
 
   @Override

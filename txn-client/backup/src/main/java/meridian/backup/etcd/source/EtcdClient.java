@@ -97,7 +97,13 @@ public final class EtcdClient implements AutoCloseable {
   /// Returns the IDs of all leases.
   public List<Long> leases() {
     LeaseLeasesResponse response =
-        retry(() -> start("Lease/LeaseLeases", LeaseLeasesRequest.getDefaultInstance(), LeaseLeasesResponse.parser()).take());
+        retry(
+            () ->
+                start(
+                        "Lease/LeaseLeases",
+                        LeaseLeasesRequest.getDefaultInstance(),
+                        LeaseLeasesResponse.parser())
+                    .take());
     checkCluster(response.getHeader());
     return response.getLeasesList().stream().map(LeaseStatus::getID).toList();
   }
@@ -117,7 +123,9 @@ public final class EtcdClient implements AutoCloseable {
     return response.getTTL() < 0
         ? Optional.empty()
         : Optional.of(
-            new EtcdLease(response.getGrantedTTL(), Math.min(response.getTTL() + 1, response.getGrantedTTL())));
+            new EtcdLease(
+                response.getGrantedTTL(),
+                Math.min(response.getTTL() + 1, response.getGrantedTTL())));
   }
 
   /// Starts a watch of the changes after a revision. Only one may be open at a time.

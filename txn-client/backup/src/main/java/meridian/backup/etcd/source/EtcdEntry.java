@@ -11,7 +11,8 @@ import meridian.model.Value;
 /// @param value empty for a deletion
 /// @param revision the revision that wrote this version
 /// @param lease the lease's ID, or 0
-public record EtcdEntry(Key key, Optional<Value> value, long revision, long createRevision, long version, long lease) {
+public record EtcdEntry(
+    Key key, Optional<Value> value, long revision, long createRevision, long version, long lease) {
   static EtcdEntry of(KeyValue stored, boolean isDeleted) {
     return new EtcdEntry(
         Key.wrap(stored.getKey().toByteArray()),

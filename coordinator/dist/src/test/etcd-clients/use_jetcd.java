@@ -12,7 +12,8 @@ import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 
-/// Makes jetcd's KV, watch, lease, lock and election calls at the given URLs, and prints the results.
+/// Makes jetcd's KV, watch, lease, lock and election calls at the given URLs, and prints the
+/// results.
 void main(String[] urls) throws Exception {
   try (Client client = Client.builder().endpoints(urls).build()) {
     KV kv = client.getKVClient();
@@ -20,7 +21,8 @@ void main(String[] urls) throws Exception {
     long second = kv.put(bytes("j/a"), bytes("2")).get().getHeader().getRevision();
     KeyValue stored = kv.get(bytes("j/a")).get().getKvs().getFirst();
     IO.println("version " + stored.getVersion());
-    IO.println("revisions " + (stored.getCreateRevision() == first && stored.getModRevision() == second));
+    IO.println(
+        "revisions " + (stored.getCreateRevision() == first && stored.getModRevision() == second));
     var old = GetOption.builder().withRevision(first).build();
     IO.println("old " + kv.get(bytes("j/a"), old).get().getKvs().getFirst().getValue());
     for (long revision : List.of(first, second)) {
@@ -57,7 +59,8 @@ void main(String[] urls) throws Exception {
 
     var events = new LinkedBlockingQueue<WatchEvent>();
     var since = WatchOption.builder().isPrefix(true).withRevision(second).withPrevKV(true).build();
-    try (var _ = client.getWatchClient().watch(bytes("j/"), since, one -> events.addAll(one.getEvents()))) {
+    try (var _ =
+        client.getWatchClient().watch(bytes("j/"), since, one -> events.addAll(one.getEvents()))) {
       for (int i = 0; i < 6; i++) {
         WatchEvent event = events.take();
         IO.println(
