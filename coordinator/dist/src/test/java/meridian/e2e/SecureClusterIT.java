@@ -86,6 +86,7 @@ class SecureClusterIT {
     page("alerts").skip("federation evidence", "it needs a federation; FederationPageIT runs it");
     page("rebuild").skip("offline unfence", "RecoveryIT runs it");
     page("etcd-import").skip("--prefix", "it needs an etcd; EtcdImportTest runs it");
+    page("etcd-import").skip("--into etcd", "it needs an etcd; EtcdKubernetesIT runs it");
     page("etcd-import").skip("--from-etcd", "it only names the command");
     revoke(page("certificates"));
     pages.values().forEach(Page::assertCovered);
