@@ -20,7 +20,9 @@ public final class EtcdCopies {
 
   /// Whether a row describes the connections of one cluster, and must not be copied.
   public static boolean isTransient(Key key) {
-    return key.equals(EtcdSpace.MARK) || key.startsWith(EtcdSpace.LANES) || key.startsWith(EtcdSpace.MEMBERS);
+    return key.equals(EtcdSpace.MARK)
+        || key.startsWith(EtcdSpace.LANES)
+        || key.startsWith(EtcdSpace.MEMBERS);
   }
 
   /// Whether gateways or servers write a row without any client's request, or [#open] does.
