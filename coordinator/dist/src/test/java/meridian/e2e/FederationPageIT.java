@@ -21,7 +21,7 @@ class FederationPageIT {
 
   @Test
   @Tag("extended")
-  void paymentsSurviveALiarItsRemovalAndALostDisk() throws Exception {
+  void paymentsSurviveALiarItsRemovalAndALostDiskAndReachAnotherFederation() throws Exception {
     var page = new Page("federation/tutorial.md");
     try (var processes = new Processes(folder)) {
       var runner = new PageRunner(folder, processes);
@@ -36,7 +36,17 @@ class FederationPageIT {
       repeatLastUntil("configuration 1", runner, page.takeThrough("federation status"));
       processes.kill("n3");
       repeatLastUntil("configuration 2", runner, page.takeThrough("federation status"));
-      assertLastPrints("(?m)^50$", runner, page.takeRest());
+      assertLastPrints("(?m)^50$", runner, page.takeThrough("amount 8"));
+
+      runner.save("wire.txt", page.blocks("text").get(1));
+      runner.save("credit.txt", page.blocks("text").get(2));
+      runner.save("bank.yaml", page.blocks("yaml").get(1));
+      runner.save("peered.yaml", page.blocks("yaml").get(2));
+      assertLastPrints("in force", runner, page.takeThrough("peered.yaml --key org4"));
+      assertLastPrints("1 +alice +25", runner, page.takeThrough("federation inbox"));
+      List<String> credit = page.takeRest();
+      assertLastPrints("(?m)^25$", runner, credit);
+      assertTrue(runner.attempt(credit.getLast()).toString().contains("credited already"));
     }
     page.assertCovered();
   }

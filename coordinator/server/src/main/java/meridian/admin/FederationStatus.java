@@ -18,7 +18,8 @@ public record FederationStatus(
     List<Server> servers,
     List<Shard> shards,
     List<String> warnings,
-    List<Quota> quotas) {
+    List<Quota> quotas,
+    Optional<List<Peer>> peers) {
   public FederationStatus(
       String cluster,
       String federation,
@@ -27,7 +28,17 @@ public record FederationStatus(
       Optional<String> trouble,
       List<Server> servers,
       List<Shard> shards) {
-    this(cluster, federation, configuration, node, trouble, servers, shards, List.of(), List.of());
+    this(
+        cluster,
+        federation,
+        configuration,
+        node,
+        trouble,
+        servers,
+        shards,
+        List.of(),
+        List.of(),
+        Optional.empty());
   }
 
   /// A server of the federation, as the reporting server sees it.
@@ -68,6 +79,24 @@ public record FederationStatus(
 
   /// A member's bytes of the current day, in the reporting server's shard where it has added most.
   public record Quota(String member, int shard, long usedBytes, Optional<Long> quotaBytes) {}
+
+  /// A peer federation whose messages are in one of the reporting server's shards.
+  ///
+  /// @param configuration the number of the peer's newest configuration that this federation knows
+  /// @param backlog how many messages the peer has not acknowledged
+  /// @param sent how many messages it has acknowledged
+  /// @param usedBytes what the peer has added to the chain today
+  /// @param state `removed`, or how many of its servers the reporting server reaches
+  public record Peer(
+      String name,
+      String federation,
+      int configuration,
+      int backlog,
+      long sent,
+      long received,
+      long usedBytes,
+      Optional<Long> quotaBytes,
+      String state) {}
 
   /// Proof that a server has signed two blocks for one height.
   ///

@@ -19,6 +19,7 @@ import meridian.simulate.fault.FeatureCoveragePoint;
 import meridian.simulate.federation.FederatedCoveragePoint;
 import meridian.simulate.federation.FederatedLatency;
 import meridian.simulate.federation.FederatedSimulation;
+import meridian.simulate.federation.SendingSimulation;
 import meridian.simulate.fixed.Simulation;
 import meridian.simulate.large.LargeSimulation;
 import meridian.simulate.latency.HeatMap;
@@ -127,6 +128,15 @@ public final class SimulateCommand implements Callable<Integer> {
         "Example: meridian simulate --federation 4 --swarm --seeds 1..100"
       })
   private Optional<Integer> federation = Optional.empty();
+
+  @Option(
+      names = "--peer",
+      paramLabel = "N",
+      description = {
+        "With --federation, exchange messages with a second federation of N members.",
+        "Every 8th seed of a federation's swarm has a peer of 4 or 7 anyway."
+      })
+  private Optional<Integer> peer = Optional.empty();
 
   @Option(
       names = "--electorate",
@@ -247,7 +257,10 @@ public final class SimulateCommand implements Callable<Integer> {
   private Summary run(
       long number, Optional<Simulation.Electors> sizes, Optional<Consumer<String>> printer) {
     if (federation.isPresent()) {
-      return FederatedSimulation.run(number, federation.get(), isSwarm, printer);
+      int members = federation.get();
+      return peer.or(() -> SendingSimulation.peerInSwarm(number, members).filter(_ -> isSwarm))
+          .map(others -> SendingSimulation.run(number, members, others, isSwarm, printer))
+          .orElseGet(() -> FederatedSimulation.run(number, members, isSwarm, printer));
     }
     if (isNetwork) {
       return NetworkSimulation.run(number, printer);
@@ -371,6 +384,7 @@ public final class SimulateCommand implements Callable<Integer> {
       }
     }
     federation.ifPresent(this::checkFederation);
+    peer.ifPresent(this::checkPeer);
     leaderless.ifPresent(this::checkLeaderless);
     nodes.ifPresent(
         count -> requireWithin("--nodes", count, leaderless.orElse(NODES_MIN), NODES_MAX));
@@ -391,6 +405,13 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     if (format == Format.SVG) {
       throw wrong("--leaderless has no heat map: use --format table or json");
+    }
+  }
+
+  private void checkPeer(int members) {
+    requireWithin("--peer", members, Configuration.MEMBERS_MIN, Configuration.MEMBERS_MAX);
+    if (federation.isEmpty() || latency) {
+      throw wrong("--peer needs --federation, and excludes --latency");
     }
   }
 

@@ -715,6 +715,17 @@ public final class Database implements AutoCloseable {
     return result;
   }
 
+  /// Returns an object for exchanging messages with a peer of this federation.
+  ///
+  /// @param cluster the name of the peer's cluster
+  /// @throws PermanentException if this cluster is not a federation
+  public PeerChannel peer(String cluster) {
+    if (!isOnLearner() && !driver.query(Session::isOnFederation)) {
+      throw new PermanentException("only a federation has peers: connect to a member's server");
+    }
+    return new PeerChannel(this, cluster);
+  }
+
   // --- leases and locks ---
 
   /// Returns an object for granting and revoking leases.

@@ -12,6 +12,8 @@ import meridian.admin.FederationApprovals;
 import meridian.admin.FederationRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
+import meridian.client.Database;
+import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
 import meridian.federation.config.FederatedConfig;
 import meridian.federation.entry.Approval;
@@ -26,6 +28,7 @@ import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.ErrorReason;
+import meridian.model.PeerKeys;
 import meridian.model.Timestamp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +39,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "approve",
     description = {
-      "Approves a cluster file with other members, rights or procedures.",
+      "Approves a cluster file with other members, rights, procedures or peers.",
       "It takes effect once a quorum has approved the same file: three of four. Your approval replaces your previous one; approve the file in force to withdraw it."
     },
     footer = {
@@ -68,6 +71,13 @@ final class ApproveCommand extends FederationSubcommand {
       Configuration proposal = propose(approved, before.highestMember(), wanted);
       ConfigurationDiff.between(approved, proposal).forEach(this::note);
       noteIgnoredKeys(wanted, proposal);
+      try {
+        requireUnusedKeys(approved, proposal);
+      } catch (MeridianException failure) {
+        return fail(
+            ExitCode.of(failure),
+            "a new peer needs the server's client address: " + failure.getMessage());
+      }
       return report(
           proposal,
           isDryRun
@@ -91,6 +101,23 @@ final class ApproveCommand extends FederationSubcommand {
       return proposal;
     } catch (InvalidChain invalid) {
       throw new IllegalArgumentException(file + ": " + invalid.getMessage(), invalid);
+    }
+  }
+
+  /// Refuses a new peer if keys that were written under earlier rules would pass for its messages.
+  /// The rules in force allow no further ones (rule Z20).
+  private void requireUnusedKeys(Configuration approved, Configuration proposal) {
+    for (String peer : proposal.peers().ids().keySet()) {
+      if (!approved.peers().ids().containsKey(peer)) {
+        try (Database database = server.database()) {
+          var found = database.scan(PeerKeys.of(peer)).take(1).list();
+          if (!found.isEmpty()) {
+            throw new IllegalArgumentException(
+                "the key %s would pass for a message of %s: delete all keys under %s first"
+                    .formatted(found.getFirst().key(), peer, PeerKeys.of(peer).start()));
+          }
+        }
+      }
     }
   }
 

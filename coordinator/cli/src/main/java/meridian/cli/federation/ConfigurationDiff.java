@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 import meridian.config.ConfigSection;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.PeerFederation;
 import meridian.federation.membership.Server;
+import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -41,6 +43,20 @@ final class ConfigurationDiff {
       String title = "procedure " + procedure.name();
       facts.add(title + " has text " + digest(procedure.source()));
       describeRights(title, procedure.writable(), facts);
+    }
+    for (PeerFederation peer : configuration.peers().current()) {
+      facts.add("peer " + peer.name() + " is federation " + peer.id());
+      facts.add(
+          "peer %s is trusted from its configuration %d, with the servers and keys sha256:%s"
+              .formatted(
+                  peer.name(),
+                  peer.trusted().number(),
+                  Hash.of(Encoder.encode(peer.trusted()::write))));
+      peer.quota()
+          .ifPresent(
+              bytes ->
+                  facts.add(
+                      "peer " + peer.name() + " has quota " + ConfigSection.formatBytes(bytes)));
     }
     facts.add("rules " + configuration.rulesVersion());
     facts.add("max-transaction-size " + ConfigSection.formatBytes(configuration.partBytesMax()));

@@ -19,7 +19,9 @@ import picocli.CommandLine.Spec;
       ApproveCommand.class,
       RekeyCommand.class,
       DeposeCommand.class,
-      EvidenceCommand.class
+      EvidenceCommand.class,
+      SendCommand.class,
+      InboxCommand.class
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class FederationCommand implements Runnable {

@@ -35,6 +35,30 @@ public final class FederationTables {
                 one.quotaBytes().map(ConfigSection::formatBytes).orElse("none")));
   }
 
+  static List<List<String>> peers(List<FederationStatus.Peer> peers) {
+    return table(
+        List.of(
+            "peer",
+            "configuration",
+            "backlog",
+            "sent",
+            "received",
+            "bytes today",
+            "quota",
+            "state"),
+        peers,
+        one ->
+            Stream.of(
+                one.name(),
+                one.configuration(),
+                one.backlog(),
+                one.sent(),
+                one.received(),
+                one.usedBytes(),
+                one.quotaBytes().map(ConfigSection::formatBytes).orElse("none"),
+                one.state()));
+  }
+
   public static List<List<String>> shards(FederationStatus status) {
     return table(
         List.of("shard", "leader", "view", "height", "lag", "voting"),

@@ -1,6 +1,7 @@
 package meridian.cli.federation;
 
 import java.io.PrintWriter;
+import java.util.List;
 import meridian.admin.AdminException;
 import meridian.admin.FederationStatus;
 import meridian.admin.Routes;
@@ -34,6 +35,11 @@ final class StatusCommand extends FederationSubcommand {
         out.println();
         if (!status.quotas().isEmpty()) {
           TableLayout.print(FederationTables.quotas(status), out);
+          out.println();
+        }
+        List<FederationStatus.Peer> peers = status.peers().orElse(List.of());
+        if (!peers.isEmpty()) {
+          TableLayout.print(FederationTables.peers(peers), out);
           out.println();
         }
       }

@@ -28,6 +28,8 @@ import meridian.config.Yaml;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.PeerFederation;
+import meridian.federation.membership.Peers;
 import meridian.federation.membership.Procedure;
 import meridian.federation.membership.Quotas;
 import meridian.federation.membership.Server;
@@ -135,8 +137,15 @@ public final class FederationSection implements FederationFormat.SectionReader {
             .map(Long::intValue)
             .orElse(Configuration.RULES_FIRST);
     long partBytes = section.bytes("max-transaction-size", Configuration.PART_BYTES_DEFAULT);
-    quota(section)
-        .ifPresent(bytes -> members.forEach(member -> quotas.putIfAbsent(member.name(), bytes)));
+    Optional<Long> commonQuota = quota(section);
+    commonQuota.ifPresent(
+        bytes -> members.forEach(member -> quotas.putIfAbsent(member.name(), bytes)));
+    boolean hasTls = members.stream().anyMatch(member -> member.authority().size() > 0);
+    List<PeerFederation> peers =
+        section.subsections("peers").stream()
+            .flatMap(
+                one -> PeerSection.peer(one, quota(one).or(() -> commonQuota), hasTls).stream())
+            .toList();
     String archive = section.text("archive", "whole");
     if (!List.of("whole", "dispersed").contains(archive)) {
       section.addError("archive", "expected whole or dispersed");
@@ -157,7 +166,8 @@ public final class FederationSection implements FederationFormat.SectionReader {
                 splits,
                 archive.equals("dispersed"),
                 Math.clamp(partBytes, 0, Integer.MAX_VALUE),
-                new Quotas(quotas)))
+                new Quotas(quotas),
+                new Peers(peers)))
         : Optional.empty();
   }
 
@@ -242,7 +252,7 @@ public final class FederationSection implements FederationFormat.SectionReader {
     if (section.raw("write").filter(Yaml.Text.class::isInstance).isPresent()) {
       section.addError("write", "expected a list like [acme/, sql]");
     }
-    List<Key> prefixes = new ArrayList<>();
+    List<Key> prefixes = new ArrayList<>(PeerSection.rights(section));
     for (String text : section.texts("write")) {
       try {
         Key prefix = text.equals("*") ? Key.EMPTY : SplitSyntax.key(text);

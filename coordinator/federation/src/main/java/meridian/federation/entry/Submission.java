@@ -12,6 +12,8 @@ import meridian.model.TxnId;
 /// replica can forward it.
 public sealed interface Submission
     permits SignedRequest,
+        PeerSubmission,
+        Announcement,
         ConfigurationChange,
         Submission.Decide,
         Submission.Fence,
@@ -41,7 +43,18 @@ public sealed interface Submission
       case Fence fence -> Hash.of(new Encoder().u8('F').txn(fence.cause.receipt().txn()).toBytes());
       case Settled settled -> settled.proof.header().hash();
       case ProvenConfiguration proven -> proven.proof().header().hash();
-      case Approval _, Rekey _ -> Hash.of(Encoder.encode(this::write));
+      case Arrival arrival ->
+          Hash.of(
+              new Encoder()
+                  .u8('A')
+                  .hash(arrival.source())
+                  .value(arrival.announcement().leaf())
+                  .i32(arrival.messages().size())
+                  .i32(arrival.acknowledged().size())
+                  .toBytes());
+      case PeerConfiguration peer ->
+          Hash.of(new Encoder().u8('G').hash(peer.next().proof().header().hash()).toBytes());
+      case Approval _, Rekey _, Announcement _ -> Hash.of(Encoder.encode(this::write));
     };
   }
 
@@ -54,6 +67,9 @@ public sealed interface Submission
       case 5 -> Approval.readFields(in);
       case 6 -> Rekey.readFields(in);
       case 7 -> ProvenConfiguration.readFields(in);
+      case Announcement.TAG -> Announcement.readFields(in);
+      case 21 -> Arrival.readFields(in);
+      case 22 -> PeerConfiguration.readFields(in);
       default -> throw new InvalidChain("unknown type of entry");
     };
   }
@@ -67,6 +83,9 @@ public sealed interface Submission
       case Approval approval -> approval.writeFields(out.u8(5));
       case Rekey rekey -> rekey.writeFields(out.u8(6));
       case ProvenConfiguration proven -> proven.writeFields(out.u8(7));
+      case Announcement announcement -> announcement.writeFields(out.u8(Announcement.TAG));
+      case Arrival arrival -> arrival.writeFields(out.u8(21));
+      case PeerConfiguration peer -> peer.writeFields(out.u8(22));
     }
   }
 }

@@ -17,6 +17,7 @@ import meridian.federation.validate.Validator;
 import meridian.ledger.format.Hash;
 import meridian.model.Limits;
 import meridian.model.NodeId;
+import meridian.model.PeerKeys;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -60,6 +61,8 @@ public final class FastVoter {
             .request()
             .time()
             .isAfter(Timestamp.ofMicros(now.wallMicros()).plusMillis(AHEAD_MILLIS_MAX))
+        // These votes also depend on a channel, whose changes no conflict reveals (rule Z31).
+        && candidate.part().keys().noneMatch(PeerKeys.ALL::overlaps)
         && candidates.hasCapacityFor(candidate, committee)
         && validator.applied().quotas().allows(request)
         && validator.admission().admits(request)

@@ -18,6 +18,7 @@ import meridian.admin.HealthReport;
 import meridian.admin.Routes;
 import meridian.config.NodeConfig;
 import meridian.federation.block.EvidenceFile;
+import meridian.federation.courier.ChannelStatus;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
@@ -33,6 +34,7 @@ import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
 import meridian.runtime.DiskStatus;
+import meridian.runtime.PeerStatus;
 import meridian.server.http.ApiHost;
 import meridian.server.http.ApiRouter;
 import meridian.server.http.Handlers;
@@ -206,13 +208,45 @@ public final class FederationRoutes {
                 one ->
                     new FederationStatus.Quota(
                         one.member(), one.shard().number(), one.usedBytes(), one.quotaBytes()))
-            .toList());
+            .toList(),
+        Optional.of(view.channels().stream().map(this::peer).toList()));
+  }
+
+  private FederationStatus.Peer peer(ChannelStatus channel) {
+    List<PeerStatus> links = node.peersIn(channel.id());
+    String state =
+        "reaches %d of %d"
+                .formatted(
+                    links.stream().filter(PeerStatus::connected).count(),
+                    channel.peer().members().size())
+            + links.stream()
+                .filter(link -> !link.connected())
+                .findFirst()
+                .map(link -> "; " + link.node() + ": " + link.trouble())
+                .orElse("");
+    return new FederationStatus.Peer(
+        channel.peer().cluster(),
+        channel.id().toString(),
+        channel.peer().number(),
+        channel.backlog(),
+        channel.sent(),
+        channel.received(),
+        channel.usedBytes(),
+        channel.quotaBytes(),
+        channel.isCurrent() ? state : "removed");
   }
 
   private List<String> warnings(FederatedView view) {
     List<String> warnings = new ArrayList<>(view.slowLeaders());
     view.locks().forEach(locks -> locks.warning().ifPresent(warnings::add));
     view.quotas().forEach(quota -> quota.warning().ifPresent(warnings::add));
+    view.channels().stream()
+        .filter(ChannelStatus::hasUsedQuota)
+        .forEach(
+            channel ->
+                warnings.add(
+                    "the peer %s has used its quota: its messages wait until 00:00 UTC, or until you approve a higher one"
+                        .formatted(channel.peer().cluster())));
     if (!view.configuration().schedulesLocks()) {
       warnings.add(
           "one member's locks can stop the others' transactions: once all servers are upgraded, approve a cluster file with `rules: 3`");
@@ -260,6 +294,10 @@ public final class FederationRoutes {
               (peer, count) ->
                   scrape.add(MetricCatalog.FEDERATION_WRONG_SHARES, count, peer.toString()));
       view.shards().forEach(shard -> addShard(scrape, shard));
+      for (ChannelStatus channel : view.channels()) {
+        scrape.add(
+            MetricCatalog.FEDERATION_OUTBOX_BACKLOG, channel.backlog(), channel.peer().cluster());
+      }
       for (MemberQuota quota : view.quotas()) {
         scrape.add(MetricCatalog.FEDERATION_ADDED, quota.usedBytes(), quota.member());
         quota

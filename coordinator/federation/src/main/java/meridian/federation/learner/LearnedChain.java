@@ -11,6 +11,7 @@ import meridian.federation.audit.ConfigurationHistory;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.block.Header;
+import meridian.federation.entry.Arrival;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.Request;
@@ -79,6 +80,8 @@ final class LearnedChain {
       if (vote != null && verdict instanceof Decision.Commit commit) {
         commit(vote.part, commit);
       }
+    } else if (submission instanceof Arrival arrival && verdict instanceof Decision.Commit commit) {
+      arrival.writes().forEach(write -> copy.write(shard, write, commit.ts()));
     } else if (submission instanceof SignedRequest signed
         && signed.request() instanceof Request.Vote(TxnPart part)
         && verdict instanceof Decision.Commit yes

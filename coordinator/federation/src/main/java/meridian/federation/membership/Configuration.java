@@ -36,7 +36,8 @@ public record Configuration(
     List<Key> splits,
     boolean dispersed,
     int partBytesMax,
-    Quotas quotas) {
+    Quotas quotas,
+    Peers peers) {
   public static final int PART_BYTES_DEFAULT = 12 * 1024 * 1024;
 
   /// A lower limit would not help a slow link, since small transactions form blocks of this size.
@@ -52,7 +53,7 @@ public record Configuration(
 
   public static final int RULES_LATEST = 3;
 
-  private static final int SHARDS_MAX = 4_096;
+  static final int SHARDS_MAX = 4_096;
 
   public Configuration {
     members = List.copyOf(members);
@@ -81,6 +82,7 @@ public record Configuration(
         "max-transaction-size requires `rules: 2`");
     CodecSupport.require(
         quotas.isEmpty() || rulesVersion > RULES_FIRST, "a quota requires `rules: 2`");
+    peers.check(cluster, rulesVersion, splits);
     List<Member> all = Stream.concat(members.stream(), learners.stream()).toList();
     requireDistinct("name", all.stream().map(Member::name));
     requireDistinct("member number", all.stream().map(Member::number));
@@ -96,7 +98,7 @@ public record Configuration(
     }
   }
 
-  /// Creates a configuration with the default limit on transactions, and no quotas.
+  /// Creates a configuration with the default limit on transactions, and no quotas or peers.
   public Configuration(
       String cluster,
       int number,
@@ -116,7 +118,8 @@ public record Configuration(
         splits,
         dispersed,
         PART_BYTES_DEFAULT,
-        Quotas.NONE);
+        Quotas.NONE,
+        Peers.NONE);
   }
 
   /// The number of faulty members that the federation tolerates, f.
@@ -195,7 +198,8 @@ public record Configuration(
         splits,
         dispersed,
         partBytesMax,
-        quotas);
+        quotas,
+        peers);
   }
 
   /// Whether the limits on locks follow one schedule in all shards (rules Z8, Z9).
@@ -234,11 +238,20 @@ public record Configuration(
     return rulesVersion > 2;
   }
 
-  public Configuration withQuotas(Quotas agreed) {
-    return withLimits(partBytesMax, agreed);
+  /// Whether [PeerKeys] are reserved for messages between federations (rule Z20).
+  public boolean reservesPeerKeys() {
+    return 2 < rulesVersion;
   }
 
-  private Configuration withLimits(int partBytes, Quotas agreed) {
+  public Configuration withQuotas(Quotas agreed) {
+    return withOptions(partBytesMax, agreed, peers);
+  }
+
+  public Configuration withPeers(Peers agreed) {
+    return withOptions(partBytesMax, quotas, agreed);
+  }
+
+  private Configuration withOptions(int partBytes, Quotas agreed, Peers named) {
     return new Configuration(
         cluster,
         number,
@@ -249,7 +262,8 @@ public record Configuration(
         splits,
         dispersed,
         partBytes,
-        agreed);
+        agreed,
+        named);
   }
 
   public Configuration withRules(int version) {
@@ -263,7 +277,8 @@ public record Configuration(
         splits,
         dispersed,
         partBytesMax,
-        quotas);
+        quotas,
+        peers);
   }
 
   /// Returns a cryptographically weak key, if any; the configuration must then be rejected. This
@@ -309,6 +324,9 @@ public record Configuration(
         .flag(dispersed);
     // Defaults are omitted, so that adding a field does not change the hashes of signed
     // configurations.
+    if (!peers.isEmpty()) {
+      peers.write(fields.i32(Peers.TAG));
+    }
     if (!quotas.isEmpty()) {
       quotas.write(fields.i32(Quotas.TAG));
     }
@@ -339,11 +357,14 @@ public record Configuration(
       return this;
     }
     int next = in.i32();
+    if (next == Peers.TAG && peers.isEmpty() && quotas.isEmpty()) {
+      return withPeers(Peers.read(in)).readLimits(in);
+    }
     if (next == Quotas.TAG && quotas.isEmpty()) {
       return withQuotas(Quotas.read(in)).readLimits(in);
     }
     CodecSupport.require(next != PART_BYTES_DEFAULT, "a configuration spells out a default");
-    return withLimits(next, quotas);
+    return withOptions(next, quotas, peers);
   }
 
   private static Stream<PublicKey> keysOf(Member member) {

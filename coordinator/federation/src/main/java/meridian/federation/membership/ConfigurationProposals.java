@@ -59,7 +59,8 @@ public final class ConfigurationProposals {
         proposal.splits(),
         proposal.dispersed(),
         proposal.partBytesMax(),
-        proposal.quotas());
+        proposal.quotas(),
+        current.peers().replacedBy(proposal.peers().current()));
   }
 
   private static Member withCurrentKeys(Configuration current, Member member) {
@@ -103,6 +104,9 @@ public final class ConfigurationProposals {
     CodecSupport.require(
         next.quotas().isEmpty() || current.managesSpace(),
         "a quota requires `rules: 2` to be in force: approve that first");
+    CodecSupport.require(
+        next.peers().isEmpty() || current.reservesPeerKeys(),
+        "peers require `rules: 3` to be in force: approve that first");
     CodecSupport.require(
         usesTls(next) == usesTls(current),
         "a federation cannot turn TLS on or off: start a new one from a backup");

@@ -21,11 +21,13 @@ public record Quotas(SortedMap<String, Long> bytes) {
 
   public Quotas {
     bytes = Collections.unmodifiableSortedMap(new TreeMap<>(bytes));
-    bytes.forEach(
-        (member, quota) ->
-            CodecSupport.require(
-                quota >= BYTES_MIN && quota <= BYTES_MAX,
-                "the quota of " + member + " must be from 4KiB to 1024TiB"));
+    bytes.forEach(Quotas::check);
+  }
+
+  static void check(String owner, long quota) {
+    CodecSupport.require(
+        quota >= BYTES_MIN && quota <= BYTES_MAX,
+        "the quota of " + owner + " must be from 4KiB to 1024TiB");
   }
 
   public Optional<Long> of(Member member) {

@@ -2,6 +2,7 @@ package meridian.federation.node;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.federation.agreement.AgreementMessage;
@@ -12,12 +13,16 @@ import meridian.federation.block.BlockVote;
 import meridian.federation.block.Header;
 import meridian.federation.block.Phase;
 import meridian.federation.block.SignedVote;
+import meridian.federation.courier.Courier;
+import meridian.federation.courier.Shipment;
+import meridian.federation.entry.PeerMessage;
 import meridian.federation.membership.Committee;
 import meridian.federation.replica.ReplicaMessage;
 import meridian.ledger.format.Hash;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Value;
 import meridian.node.Effects;
 import meridian.node.Envelope;
 import meridian.node.ForwardingNode;
@@ -39,6 +44,28 @@ public record ByzantineNode(FederatedNode node, Supplier<ByzantineFault> fault)
       rewrite(out.sendsAhead());
       rewrite(out.sends());
     }
+  }
+
+  /// Returns what a server with a fault sends to a peer federation in place of a parcel.
+  public static Optional<Courier.Parcel> distort(Courier.Parcel parcel, ByzantineFault fault) {
+    byte[] bytes = parcel.shipment().unsafeBytes();
+    Optional<byte[]> sent =
+        switch (fault) {
+          case OFF -> Optional.of(bytes);
+          case SILENT -> Optional.empty();
+          case GARBAGE -> Optional.of(Arrays.copyOf(bytes, bytes.length / 2));
+          case TWINS -> Optional.of(withOtherBodies(Shipment.decode(bytes)).encode());
+        };
+    return sent.map(body -> new Courier.Parcel(parcel.receivers(), Value.wrap(body)));
+  }
+
+  private static Shipment withOtherBodies(Shipment honest) {
+    return new Shipment(
+        honest.configurations(),
+        honest.proven(),
+        honest.messages().stream()
+            .map(one -> new PeerMessage(one.name(), Value.utf8("forged")))
+            .toList());
   }
 
   private void rewrite(List<Effects.Send> sends) {

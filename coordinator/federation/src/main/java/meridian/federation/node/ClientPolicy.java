@@ -15,6 +15,7 @@ import meridian.model.Key;
 import meridian.model.LeaseSpace;
 import meridian.model.Loops;
 import meridian.model.NodeId;
+import meridian.model.PeerKeys;
 import meridian.model.RefusalDetail;
 import meridian.model.RequestResults;
 import meridian.model.Timestamp;
@@ -58,12 +59,19 @@ final class ClientPolicy implements RequestAuthorizer {
       case ClientMessage.Commit commit ->
           invalidId(commit.txn())
               .or(() -> prematureRequestId(commit.writes().stream().map(Write::key)))
+              .or(
+                  () ->
+                      prematureMessage(
+                          commit.writes().stream()
+                              .filter(Write.Put.class::isInstance)
+                              .map(Write::key)))
               .or(() -> forbidden(commit.writes()));
       case ClientMessage.Execute execute when execute.call().program().expiresKeys() ->
           withoutExpiry();
       case ClientMessage.Execute execute ->
           invalidId(execute.txn())
               .or(() -> prematureRequestId(execute.call().footprint().writes().stream()))
+              .or(() -> prematureMessage(execute.call().footprint().writes().stream()))
               .or(() -> denial(rights.refusal(member, execute.call())));
       case ClientMessage.Resolve resolve -> invalidId(resolve.token().txn());
       case ClientMessage.Read read when read.mode() == Reading.Mode.NOW ->
@@ -102,6 +110,12 @@ final class ClientPolicy implements RequestAuthorizer {
         ? Optional.of(
             Complaint.invalid(
                 "request ids require `rules: 2` in a federation: approve that, or omit the id"))
+        : Optional.empty();
+  }
+
+  private Optional<Complaint> prematureMessage(Stream<Key> written) {
+    return !configuration.reservesPeerKeys() && written.anyMatch(PeerKeys.ALL::contains)
+        ? Optional.of(Complaint.invalid("messages to peers require `rules: 3`: approve that first"))
         : Optional.empty();
   }
 

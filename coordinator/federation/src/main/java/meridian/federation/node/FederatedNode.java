@@ -20,6 +20,7 @@ import meridian.coordinate.CoordinatorHost;
 import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.coordinate.routing.Router;
 import meridian.federation.block.Evidence;
+import meridian.federation.courier.Courier;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
@@ -64,6 +65,7 @@ public final class FederatedNode implements Node {
   private final ConfigurationSync sync;
   private final SigningRounds rounds;
   private final Coordinator coordinator;
+  private final Courier courier;
   private final SortedMap<ShardId, FederatedReplica> replicas = new TreeMap<>();
   private final SortedMap<ShardId, RequestProxy> proxies = new TreeMap<>();
   private final WatchProxy watches = new WatchProxy();
@@ -134,6 +136,7 @@ public final class FederatedNode implements Node {
       replicas.put(shard, replica);
     }
     replicas.values().forEach(sync::learnFrom);
+    this.courier = new Courier(domain, identity.self(), replicas.values(), configurations());
     useMemberNumber(identity.member().number());
     this.coordinator =
         new Coordinator(
@@ -274,6 +277,9 @@ public final class FederatedNode implements Node {
             out);
     proxies.values().forEach(proxy -> proxy.endTurn(now, out));
     watches.endTurn(now, out);
+    if (standing() == TrustPeriod.Standing.CURRENT) {
+      courier.endTurn(now, out);
+    }
     followConfiguration();
     clock.endTurn(coordinator.inFlight() > 0, now);
     // Writes that nothing waits for share the sync of the next round.
@@ -441,6 +447,11 @@ public final class FederatedNode implements Node {
     return policy.configuration();
   }
 
+  /// Returns what exchanges shipments with peer federations. The caller supplies the transport.
+  public Courier courier() {
+    return courier;
+  }
+
   public Coordinator coordinator() {
     return coordinator;
   }
@@ -463,6 +474,6 @@ public final class FederatedNode implements Node {
 
   /// How many messages of peers were malformed, forbidden or muted.
   public long rejectedMessages() {
-    return rejected;
+    return rejected + courier.rejected();
   }
 }

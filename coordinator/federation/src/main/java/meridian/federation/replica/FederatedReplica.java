@@ -12,6 +12,7 @@ import meridian.federation.archive.ArchiveMessage;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.block.Evidence;
 import meridian.federation.entry.ConfigurationChange;
+import meridian.federation.entry.PeerSubmission;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Committee;
 import meridian.federation.membership.Configuration;
@@ -433,6 +434,12 @@ public final class FederatedReplica {
   /// taken effect.
   public void submit(ConfigurationChange change, Now now, Effects out) {
     step(now, out, () -> running.submit(change, now));
+  }
+
+  /// Queues what a peer federation has sent, if the next block could take it. The caller repeats it
+  /// until it has taken effect.
+  public void submit(PeerSubmission submission, Now now, Effects out) {
+    step(now, out, () -> running.submit(submission, now));
   }
 
   /// Returns the pending approvals and past key changes as of the last applied block.

@@ -12,10 +12,12 @@ import meridian.federation.block.ChainHead;
 import meridian.federation.block.CommittedBlock;
 import meridian.federation.entry.Approval;
 import meridian.federation.entry.ConfigurationChange;
+import meridian.federation.entry.PeerSubmission;
 import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Rekey;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Peers;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.StateServer;
 import meridian.federation.validate.BlockEffects;
@@ -208,6 +210,16 @@ final class RunningReplica {
       moves.admitted(change);
       pool.addProof(authorOf(change), change, now);
       host.send(List.of(agreement.leader()), true, pool.find(change.id()).stream().toList());
+    }
+  }
+
+  void submit(PeerSubmission submission, Now now) {
+    if (validator.eligibility(submission) == Eligibility.READY
+        && pool.find(submission.id()).isEmpty()) {
+      // Each peer has a queue of its own, under a number that no member has.
+      Peers peers = validator.admission().committee().configuration().peers();
+      pool.addProof(-1 - peers.ids().headMap(submission.peer()).size(), submission, now);
+      host.send(List.of(agreement.leader()), true, pool.find(submission.id()).stream().toList());
     }
   }
 

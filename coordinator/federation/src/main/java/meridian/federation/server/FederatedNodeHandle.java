@@ -3,16 +3,24 @@ package meridian.federation.server;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import meridian.admin.FederationStatus;
 import meridian.federation.block.Evidence;
+import meridian.federation.courier.Courier;
+import meridian.federation.courier.PeerAddress;
 import meridian.federation.node.ByzantineFault;
 import meridian.federation.node.ByzantineNode;
 import meridian.federation.node.FederatedNode;
+import meridian.federation.server.peerport.ForeignLinks;
 import meridian.node.Effects;
 import meridian.node.ForwardingNode;
 import meridian.node.Input;
@@ -36,6 +44,11 @@ public final class FederatedNodeHandle implements ForwardingNode {
   private final Queue<BiConsumer<Now, Effects>> calls = new ConcurrentLinkedQueue<>();
   private volatile FederatedView view;
   private volatile Runnable keysListener = () -> {};
+  private volatile Consumer<Courier.Parcel> transport = _ -> {};
+
+  /// The newest unhandled shipment of each server of a peer federation (rule Z30).
+  private final Map<PeerAddress, byte[]> shipments = new ConcurrentHashMap<>();
+
   private int retiredKeys;
 
   /// @param driven the federated node, or a wrapper of it
@@ -60,6 +73,12 @@ public final class FederatedNodeHandle implements ForwardingNode {
   /// then accept messages from connections authenticated with the old key (rule D6).
   void onKeyRetired(Runnable listener) {
     keysListener = listener;
+  }
+
+  /// Connects the node's courier to the servers of peer federations.
+  void shipThrough(ForeignLinks links) {
+    links.onShipment(shipments::put);
+    transport = links::send;
   }
 
   /// Runs an action at one of the next ticks. Its writes are not durable yet when it returns.
@@ -128,7 +147,15 @@ public final class FederatedNodeHandle implements ForwardingNode {
 
   @Override
   public void finish(Now now, Effects out) {
+    for (PeerAddress from : List.copyOf(shipments.keySet())) {
+      federated.courier().receive(from, Objects.requireNonNull(shipments.remove(from)), now);
+    }
     driven.finish(now, out);
+    ByzantineFault fault = fault();
+    federated
+        .courier()
+        .takeParcels()
+        .forEach(parcel -> ByzantineNode.distort(parcel, fault).ifPresent(transport));
     if (federated.retiredKeys() > retiredKeys) {
       retiredKeys = federated.retiredKeys();
       refreshView(now);

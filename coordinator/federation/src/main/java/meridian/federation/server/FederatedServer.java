@@ -21,10 +21,12 @@ import meridian.config.NodeConfig;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.config.FederatedConfig;
 import meridian.federation.config.FederationSection;
+import meridian.federation.courier.ChannelStatus;
 import meridian.federation.entry.Rekey;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.Roster;
 import meridian.federation.membership.Server;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.node.ByzantineNode;
@@ -38,6 +40,7 @@ import meridian.federation.server.peerport.PeerPort;
 import meridian.identity.Gatekeeper;
 import meridian.identity.GatekeeperState;
 import meridian.identity.NodeIdentity;
+import meridian.ledger.format.Hash;
 import meridian.model.Digest;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -85,6 +88,9 @@ public final class FederatedServer implements AutoCloseable {
   /// The configurations whose servers are the peer port's current peers. Confined to the event
   /// loop.
   private List<Configuration> connected = List.of();
+
+  /// The peer federations whose servers the peer port knows. Confined to the event loop.
+  private List<Roster> connectedPeers = List.of();
 
   /// The lookup that the peer port is running. Confined to the event loop.
   private Optional<ConfigurationLookup> lookup = Optional.empty();
@@ -264,10 +270,12 @@ public final class FederatedServer implements AutoCloseable {
         address,
         onLoop(() -> peerPort.start(address, peersOfAll(access.view().peerConfigurations()))));
     server.sendEnvelopesThrough(peerPort);
+    access.shipThrough(peerPort.foreignLinks());
     server.admission((_, _) -> Future.failedFuture("--join is " + FederatedConfig.JOIN_REFUSAL));
     dialOwnServers(identity.member());
     repeat(vertx, FOLLOW_MILLIS, this::followConfiguration);
     repeat(vertx, FOLLOW_MILLIS, this::followLookup);
+    repeat(vertx, FOLLOW_MILLIS, this::followPeerFederations);
     repeat(vertx, ROUND_TRIP_MILLIS, this::reportRoundTrips);
   }
 
@@ -309,6 +317,18 @@ public final class FederatedServer implements AutoCloseable {
                       node.submit(rekey, now, out);
                       return rekey;
                     }));
+  }
+
+  private void followPeerFederations() {
+    List<ChannelStatus> channels = access.view().channels();
+    List<Roster> current =
+        channels.stream().filter(ChannelStatus::isCurrent).map(ChannelStatus::peer).toList();
+    if (!current.equals(connectedPeers)) {
+      connectedPeers = current;
+      peerPort.setForeignPeers(
+          ForeignPeers.of(
+              channels, identity.first().cluster(), config.tls().certificates().isPresent()));
+    }
   }
 
   private void followLookup() {
@@ -431,6 +451,11 @@ public final class FederatedServer implements AutoCloseable {
 
   public List<PeerStatus> peers() {
     return peerPort.status();
+  }
+
+  /// Returns the connections to the servers of a peer federation.
+  public List<PeerStatus> peersIn(Hash federation) {
+    return peerPort.foreignLinks().status(federation);
   }
 
   /// See [PeerPort#rules].

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import meridian.admin.FederationStatus;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.block.Evidence;
+import meridian.federation.courier.ChannelStatus;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Server;
 import meridian.federation.node.ConfigurationLookup;
@@ -33,6 +34,7 @@ public record FederatedView(
     List<MemberLocks> locks,
     List<String> slowLeaders,
     List<MemberQuota> quotas,
+    List<ChannelStatus> channels,
     Optional<String> trouble,
     long archiveBacklog,
     Map<NodeId, Long> wrongShares,
@@ -52,6 +54,7 @@ public record FederatedView(
         MemberLocks.allOf(node),
         ServerHealth.slowLeaders(node),
         MemberQuota.allOf(node),
+        ChannelStatus.allOf(node.replicas()),
         ServerHealth.findProblem(node, now),
         node.replicas().stream().mapToLong(one -> one.archive().backlog()).sum(),
         node.replicas().stream()

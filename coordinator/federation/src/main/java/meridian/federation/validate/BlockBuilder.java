@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.federation.block.BlockContents;
+import meridian.federation.entry.Announcement;
 import meridian.federation.entry.BlockProofs;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.Receipt;
@@ -29,6 +30,11 @@ public final class BlockBuilder {
     this.tip = tip;
     this.proofs = new BlockProofs(tip.configuration());
     tip.begin(time, opensView);
+  }
+
+  /// Whether a leaf follows from the entries, so that a builder adds it by itself.
+  static boolean isDerived(Value leaf) {
+    return Receipt.isReceipt(leaf) || Announcement.isAnnouncement(leaf);
   }
 
   public boolean isEmpty() {
@@ -78,6 +84,10 @@ public final class BlockBuilder {
 
   public BlockContents finish() {
     Optional<Configuration> next = tip.nextConfiguration();
+    // A change of configuration must be its block's last entry.
+    if (next.isEmpty()) {
+      tip.outboxes().announce(tip.height() + 1, tip.tail()).forEach(due -> addLeaf(due.leaf()));
+    }
     return new BlockContents(tip.end(), leaves, next);
   }
 }

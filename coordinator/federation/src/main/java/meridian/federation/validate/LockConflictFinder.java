@@ -35,7 +35,12 @@ public final class LockConflictFinder {
   public static long cost(LockTable table, TxnPart part) {
     return (long) part.reads().size()
         + part.writes().size()
-        + (isSmall(part) ? table.size() / FEW_KEYS : table.bytes() / BYTES_PER_UNIT);
+        + (isSmall(part) ? table.size() / FEW_KEYS : costOfScan(table));
+  }
+
+  /// Estimates how many keys a table has.
+  static long costOfScan(LockTable table) {
+    return table.bytes() / BYTES_PER_UNIT;
   }
 
   private static boolean isSmall(TxnPart part) {

@@ -1,8 +1,10 @@
 package meridian.federation.validate;
 
 import java.util.Optional;
+import meridian.federation.entry.Announcement;
 import meridian.federation.entry.Approval;
 import meridian.federation.entry.MemberTxnIds;
+import meridian.federation.entry.PeerSubmission;
 import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Rekey;
 import meridian.federation.entry.Request;
@@ -41,7 +43,8 @@ public record QuotaRules(
       case Submission.Fence fence -> ownerOf(fence.cause().receipt().txn());
       case Approval approval -> configuration.member(approval.member());
       case Rekey rekey -> configuration.memberOf(rekey.server());
-      case Submission.Settled _, ProvenConfiguration _ -> Optional.empty();
+      case Submission.Settled _, ProvenConfiguration _, PeerSubmission _, Announcement _ ->
+          Optional.empty();
     };
   }
 
@@ -61,6 +64,8 @@ public record QuotaRules(
               Rekey _,
               ProvenConfiguration _ ->
               true;
+          // A peer has a quota of its own (rule Z28).
+          case PeerSubmission _, Announcement _ -> true;
         };
   }
 

@@ -14,13 +14,21 @@ import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Decision;
 import meridian.entry.LogEntry;
+import meridian.federation.entry.Announcement;
+import meridian.federation.entry.Arrival;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.Entry;
+import meridian.federation.entry.MemberTxnIds;
+import meridian.federation.entry.PeerMessage;
+import meridian.federation.entry.PeerSubmission;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.Configuration;
+import meridian.federation.sending.ArrivalRules;
+import meridian.federation.sending.Channels;
+import meridian.federation.sending.OutboxRules;
 import meridian.ledger.format.Hash;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
@@ -50,6 +58,7 @@ final class SpeculativeState {
       ReconfigurationState governance,
       QuotaUsage usage,
       PruningConsent pruning,
+      Channels channels,
       SettlementProgress settlement) {}
 
   private final ShardState state;
@@ -61,6 +70,7 @@ final class SpeculativeState {
   private final LockFairnessTracker locks;
   private final ReconfigurationState governance;
   private final QuotaUsage usage;
+  private final Channels channels;
   private final WorkMeter work = new WorkMeter();
   private final Deque<Executed> unapplied = new ArrayDeque<>();
   private final Set<TxnId> ended = new LinkedHashSet<>();
@@ -88,6 +98,8 @@ final class SpeculativeState {
     this.governance = applied.governance().copy();
     this.usage = applied.usage().copy();
     this.pruning = applied.pruning();
+    this.channels =
+        applied.channels().copyFor(admission.committee().configuration(), state.shard());
     this.admission = admission;
     this.settlement =
         SettlementProgress.of(
@@ -126,11 +138,31 @@ final class SpeculativeState {
             ? vote(request, VerdictRules.ORPHANED)
             : receipt(request, Hash.ZERO, VerdictRules.ORPHANED);
       }
+      case PeerSubmission submission -> receive(submission, entry);
+      case Announcement _ -> throw new IllegalArgumentException("an announcement is no submission");
       case Submission.Settled settled -> retention.report(settled.proof().header());
       case ConfigurationChange change ->
           next = governance.execute(change, admission.committee().configuration(), time);
     }
     return Optional.empty();
+  }
+
+  private void receive(PeerSubmission submission, Entry entry) {
+    long bytes = entry.encode().size();
+    if (submission instanceof Arrival arrival && entry.verdict().isPresent()) {
+      switch (entry.verdict().get()) {
+        case Decision.Commit commit -> {
+          TxnPart part = arrivals().partOf(arrival, slot);
+          log(new Command.OnePhase(part, commit.ts(), commit.inputs()));
+          markEnded(part.txn());
+        }
+        // The member whose lock is in the way pays for the repetition.
+        case Decision.Abort no ->
+            usage.charge(MemberTxnIds.memberOf(no.reason().holder().orElseThrow()), bytes, time);
+      }
+      work.add(LockConflictFinder.costOfScan(tail.locks()) + PeerMessage.BATCH_MAX);
+    }
+    arrivals().execute(submission, entry.verdict(), bytes);
   }
 
   private void retain(NodeId server, Request.Retain request) {
@@ -164,10 +196,12 @@ final class SpeculativeState {
   private Optional<Receipt> accept(Request.Vote request, Decision.Commit yes) {
     TxnPart part = request.part();
     locks.accepted(part, time, configuration());
+    outboxes().voted(part);
     if (part.isOnlyParticipant()) {
       log(new Command.OnePhase(part, yes.ts(), yes.inputs()));
       markEnded(part.txn());
       committed(part, yes.ts());
+      outboxes().decided(part.txn(), tail);
       return Optional.empty();
     }
     log(new Command.Prepare(part, yes.ts()));
@@ -188,6 +222,7 @@ final class SpeculativeState {
     log(new Command.Decide(txn, decision));
     markEnded(txn);
     locks.released(txn, time);
+    outboxes().decided(txn, tail);
     if (decision instanceof Decision.Commit commit) {
       committed(part, commit.ts());
     }
@@ -246,6 +281,7 @@ final class SpeculativeState {
     locks.expire(time);
     live.blockEnded();
     admission = next.map(admission::succeededBy).orElse(admission);
+    channels.open(configuration(), shard());
     next = Optional.empty();
     unapplied.add(
         new Executed(
@@ -256,6 +292,7 @@ final class SpeculativeState {
             governance.copy(),
             usage.copy(),
             pruning,
+            channels.copyFor(configuration(), shard()),
             settlement));
     open = BlockEffects.empty();
     height++;
@@ -371,6 +408,14 @@ final class SpeculativeState {
 
   QuotaRules quotas() {
     return new QuotaRules(configuration(), shard(), usage, time);
+  }
+
+  OutboxRules outboxes() {
+    return new OutboxRules(configuration(), channels, time);
+  }
+
+  ArrivalRules arrivals() {
+    return new ArrivalRules(configuration(), channels, time);
   }
 
   PruningConsent pruning() {

@@ -5,7 +5,9 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
 import meridian.federation.block.CommitProof;
+import meridian.federation.entry.Announcement;
 import meridian.federation.entry.ConfigurationChange;
+import meridian.federation.entry.PeerSubmission;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
@@ -75,6 +77,10 @@ public final class SubmissionVerifier {
               .allMatch(vote -> vote.receipt().txn().equals(decide.txn()) && isProven(vote));
       case Submission.Fence fence -> isProven(fence.cause());
       case Submission.Settled settled -> isCommittedElsewhere(settled.proof());
+      case PeerSubmission ofPeer ->
+          committee.configuration().peers().named(ofPeer.peer()).isPresent()
+              && ofPeer.isAuthentic(committee.domain());
+      case Announcement _ -> false;
       case ConfigurationChange change -> change.isAdmissible(committee);
     };
   }

@@ -9,7 +9,6 @@ import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
 import meridian.federation.entry.BlockProofs;
 import meridian.federation.entry.Entry;
-import meridian.federation.entry.Receipt;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
 import meridian.federation.membership.CodecSupport;
@@ -81,7 +80,7 @@ public final class Validator {
           new BlockBuilder(tip, block.header().time(), block.header().opensView());
       var proofs = new BlockProofs(tip.configuration());
       for (Value leaf : block.entries()) {
-        if (!Receipt.isReceipt(leaf)) {
+        if (!BlockBuilder.isDerived(leaf)) {
           CodecSupport.require(
               tip.opensView() || !rebuilt.isFull(), "it exceeds the limits of a block");
           rebuilt.add(checked(proofs.decode(leaf), latest), leaf);
@@ -115,11 +114,11 @@ public final class Validator {
   public void extend(Block block) {
     var rebuilt = new BlockBuilder(tip, block.header().time(), block.header().opensView());
     for (Value leaf : block.entries()) {
-      if (!Receipt.isReceipt(leaf)) {
+      if (!BlockBuilder.isDerived(leaf)) {
         rebuilt.add(Entry.decode(leaf), leaf);
       }
     }
-    tip.end();
+    rebuilt.finish();
   }
 
   /// Makes additions to damaged values lose their keys instead of failing. From then on, the state
@@ -154,7 +153,8 @@ public final class Validator {
             block.locks(),
             block.governance(),
             block.usage(),
-            block.pruning());
+            block.pruning(),
+            block.channels());
     return block.effects();
   }
 

@@ -2,6 +2,8 @@ package meridian.federation.validate;
 
 import meridian.federation.block.ChainHead;
 import meridian.federation.membership.Configuration;
+import meridian.federation.sending.ArrivalRules;
+import meridian.federation.sending.Channels;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.model.ShardId;
@@ -17,7 +19,8 @@ public record ValidatorState(
     LockFairnessTracker locks,
     ReconfigurationState governance,
     QuotaUsage usage,
-    PruningConsent pruning) {
+    PruningConsent pruning,
+    Channels channels) {
   public static ValidatorState genesis(Configuration first, ShardId shard) {
     return new ValidatorState(
         ChainHead.genesis(first, shard),
@@ -26,11 +29,16 @@ public record ValidatorState(
         new LockFairnessTracker(),
         new ReconfigurationState(),
         new QuotaUsage(),
-        PruningConsent.NONE);
+        PruningConsent.NONE,
+        new Channels().copyFor(first, shard));
   }
 
   public QuotaRules quotas() {
     return new QuotaRules(head.configuration(), head.header().shard(), usage, head.header().time());
+  }
+
+  public ArrivalRules arrivals() {
+    return new ArrivalRules(head.configuration(), channels, head.header().time());
   }
 
   public static ValidatorState read(Decoder in) {
@@ -43,7 +51,8 @@ public record ValidatorState(
         LockFairnessTracker.read(in),
         ReconfigurationState.read(in),
         managesSpace ? QuotaUsage.read(in) : new QuotaUsage(),
-        managesSpace ? PruningConsent.read(in) : PruningConsent.NONE);
+        managesSpace ? PruningConsent.read(in) : PruningConsent.NONE,
+        head.configuration().peers().isEmpty() ? new Channels() : Channels.read(in));
   }
 
   public void write(Encoder out) {
@@ -55,6 +64,9 @@ public record ValidatorState(
     if (head.configuration().managesSpace()) {
       usage.write(out);
       pruning.write(out);
+    }
+    if (!head.configuration().peers().isEmpty()) {
+      channels.write(out);
     }
   }
 }

@@ -2,7 +2,11 @@ package meridian.federation.validate;
 
 import java.util.Optional;
 import meridian.entry.Decision;
+import meridian.federation.entry.Announcement;
+import meridian.federation.entry.Arrival;
 import meridian.federation.entry.ConfigurationChange;
+import meridian.federation.entry.PeerConfiguration;
+import meridian.federation.entry.PeerSubmission;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Receipt;
 import meridian.federation.entry.Request;
@@ -40,6 +44,8 @@ final class VerdictRules {
       case Submission.Fence fence -> ofFence(fence.cause(), tip);
       case Submission.Settled settled ->
           readyIf(tip.retention().advancesSettlement(settled.proof().header()));
+      case PeerSubmission ofPeer -> readyIf(tip.arrivals().accepts(ofPeer));
+      case Announcement _ -> Eligibility.OBSOLETE;
       case ConfigurationChange change ->
           tip.opensView() ? Eligibility.NOT_YET : readyIf(tip.accepts(change));
     };
@@ -111,7 +117,9 @@ final class VerdictRules {
             ? Optional.of(ORPHANED)
             : Optional.empty();
       }
-      case Submission.Settled _, ConfigurationChange _ -> Optional.empty();
+      case Arrival arrival -> tip.arrivals().verdict(arrival, tip.tail(), tip.floors());
+      case Submission.Settled _, ConfigurationChange _, PeerConfiguration _, Announcement _ ->
+          Optional.empty();
     };
   }
 

@@ -63,6 +63,7 @@ final class VoteEvaluator {
             .complaint()
             .or(() -> staleRead)
             .or(this::lockConflict)
+            .or(() -> tip.outboxes().refusal(part, tail, tip.work()::add))
             .or(() -> Validation.checkWrites(part, tail));
     if (refusal.isPresent()) {
       return new Decision.Abort(refusal.get());

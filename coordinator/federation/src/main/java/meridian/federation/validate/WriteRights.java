@@ -9,8 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.federation.sending.OutboxRules;
 import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.PeerKeys;
 import meridian.model.RequestResults;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -71,7 +73,14 @@ public final class WriteRights {
     }
     return write instanceof Write.Delete && isAbandonedResult(write.key())
         ? Optional.empty()
-        : refusalOfKey(writer.get(), write.key());
+        : refusalOfPeerKey(write).or(() -> refusalOfKey(writer.get(), write.key()));
+  }
+
+  private Optional<AbortReason> refusalOfPeerKey(Write write) {
+    return configuration.reservesPeerKeys() && PeerKeys.ALL.contains(write.key())
+        ? OutboxRules.complaintAbout(write, configuration.peers())
+            .map(why -> AbortReason.at(AbortReason.Kind.INVALID, write.key(), why))
+        : Optional.empty();
   }
 
   private Optional<AbortReason> refusalOfKey(Member writer, Key key) {
@@ -108,7 +117,9 @@ public final class WriteRights {
         refusal = refusalOfCall(agreed, caller.get(), call);
       }
     }
-    return refusal;
+    return refusal.isPresent()
+        ? refusal
+        : firstRefusal(call, key -> refusalOfPeerKey(new Write.Computed(key)));
   }
 
   private Optional<AbortReason> refusalOfCall(Agreed agreed, Member caller, ProgramCall call) {

@@ -16,12 +16,34 @@ import meridian.config.BadConfig;
 import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
 import meridian.config.NodeCount;
+import meridian.federation.audit.CertifiedHeads;
+import meridian.federation.audit.ConfigurationHistory;
+import meridian.federation.block.BlockContents;
+import meridian.federation.block.BlockVote;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.Header;
+import meridian.federation.block.Phase;
+import meridian.federation.block.QuorumCertificate;
+import meridian.federation.entry.ProvenConfiguration;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.PeerFederation;
+import meridian.federation.membership.ReplicaSignature;
+import meridian.federation.membership.Roster;
+import meridian.federation.membership.SignatureScheme;
+import meridian.federation.membership.View;
 import meridian.federation.server.FederatedDataDirectory;
 import meridian.federation.validate.WriteRights;
+import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Ed25519Signer;
+import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.PublicKey;
 import meridian.model.Key;
+import meridian.model.PeerKeys;
+import meridian.model.Timestamp;
+import meridian.model.Value;
 import meridian.model.Write;
 import meridian.net.HostPort;
 import meridian.server.ClusterJoin;
@@ -111,6 +133,82 @@ class FederationSectionTest {
     }
     refuses(cluster().replace("write: [a/]", "tables: [account]"), "", "federation tables");
     refuses(cluster().replace("write: [a/]", "tables: [0]"), "", "federation tables");
+  }
+
+  @Test
+  void readsPeersAndTheRightsToSend() throws Exception {
+    String plain = cluster().replace("archive: whole", "rules: 3\n  quota: 8KiB");
+    Path bank = Files.writeString(folder.resolve("bank.yaml"), plain.replace("trade", "bank"));
+    String file =
+        plain
+            .replace("rules: 3", "rules: 3\n  peers: [{cluster: bank.yaml}]")
+            .replace("write: [a/]", "send: [bank/a/]");
+    Configuration first = FederatedConfig.of(read(file, "")).first();
+    assertEquals(
+        List.of(PeerFederation.of(FederatedConfig.configurationIn(bank), Optional.of(8_192L))),
+        first.peers().current());
+    assertEquals(first, Decoder.decode(Encoder.encode(first::write), Configuration::read));
+    var rights = new WriteRights(first);
+    assertTrue(
+        rights
+            .refusal(1, new Write.Put(PeerKeys.outgoing("bank", Key.utf8("a/1")), Value.EMPTY))
+            .isEmpty());
+    assertTrue(
+        rights
+            .refusal(1, new Write.Put(PeerKeys.outgoing("bank", Key.utf8("b/1")), Value.EMPTY))
+            .isPresent());
+    refuses(file.replace("rules: 3", "rules: 2"), "", "peers require `rules: 3`");
+    refuses(file.replace("bank/a/", "bank"), "", "a slash");
+    refuses(file.replace("bank.yaml", "cluster.yaml"), "", "cannot name each other");
+    refuses(file.replace("cluster: trade", "cluster: bank"), "", "another name");
+    refuses(file.replace("bank.yaml", "none.yaml"), "", "no such file");
+    refuses(file.replace("bank.yaml", "bank.yaml, head: bank.yaml"), "", "head: ");
+  }
+
+  @Test
+  void aPeersHeadSuppliesItsLaterConfiguration() throws Exception {
+    String plain = cluster().replace("archive: whole", "rules: 3");
+    Configuration bank =
+        FederatedConfig.configurationIn(
+            Files.writeString(folder.resolve("bank.yaml"), plain.replace("trade", "bank")));
+    Configuration next = bank.successor(bank.members().reversed());
+    var history = new ConfigurationHistory(bank, SignatureScheme.ED25519);
+    List<CommitProof> heads =
+        bank.shards().stream()
+            .map(shard -> ending(new Committee(history.domain(), bank, shard), next))
+            .toList();
+    byte[] changes =
+        ConfigurationHistory.encode(
+            bank.hash(), List.of(new ProvenConfiguration(next, heads.getFirst())));
+    Files.write(
+        folder.resolve("bank.head"),
+        new CertifiedHeads(Decoder.decode(changes, history::read), heads).encode());
+    String file =
+        plain.replace("rules: 3", "rules: 3\n  peers: [{cluster: bank.yaml, head: bank.head}]");
+    assertEquals(
+        List.of(new PeerFederation(bank.hash(), Roster.of(next), Optional.empty())),
+        FederatedConfig.of(read(file, "")).first().peers().current());
+  }
+
+  /// Returns the proof of a first block that enacts a configuration.
+  private static CommitProof ending(Committee committee, Configuration next) {
+    View view = View.first(committee.configuration());
+    var contents = new BlockContents(Timestamp.ZERO, List.of(), Optional.of(next));
+    Header header =
+        ChainHead.genesis(committee.configuration(), committee.shard())
+            .child(view, false, Timestamp.ZERO, contents)
+            .header();
+    List<ReplicaSignature> signatures =
+        committee.replicas().stream()
+            .map(
+                id ->
+                    BlockVote.of(Phase.COMMIT, view, header)
+                        .sign(
+                            committee,
+                            id,
+                            new Ed25519Signer(new Hash(0, 0, 0, id.number()).bytes())))
+            .toList();
+    return CommitProof.of(new QuorumCertificate(Phase.COMMIT, view, header, signatures));
   }
 
   @Test

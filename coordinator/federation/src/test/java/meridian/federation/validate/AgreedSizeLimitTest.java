@@ -9,6 +9,7 @@ import java.util.Optional;
 import meridian.federation.entry.Request;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.ConfigurationProposals;
+import meridian.federation.membership.Peers;
 import meridian.federation.membership.Quotas;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -31,7 +32,8 @@ class AgreedSizeLimitTest {
           CONFIGURATION.splits(),
           false,
           Configuration.PART_BYTES_MIN,
-          Quotas.NONE);
+          Quotas.NONE,
+          Peers.NONE);
 
   @Test
   void aPartAboveTheAgreedSizeIsRefused() {

@@ -353,6 +353,12 @@ public final class MetricCatalog {
           Metric.Type.GAUGE,
           "",
           "Applied blocks that the archive has yet to store or fetch");
+  public static final Metric FEDERATION_OUTBOX_BACKLOG =
+      add(
+          "meridian_federation_outbox_backlog",
+          Metric.Type.GAUGE,
+          "peer",
+          "Messages that a peer federation has not acknowledged");
   public static final Metric FEDERATION_WRONG_SHARES =
       add(
           "meridian_federation_wrong_shares_total",

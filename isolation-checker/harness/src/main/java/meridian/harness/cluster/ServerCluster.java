@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.federation.config.FederationSection;
@@ -121,6 +122,20 @@ public final class ServerCluster implements AutoCloseable {
   public static ServerCluster start(
       Path folder, int nodes, Topology topology, List<Key> splits, Set<Extra> extras)
       throws IOException, InterruptedException {
+    return start(folder, nodes, topology, splits, extras, UnaryOperator.identity());
+  }
+
+  /// Starts servers with a changed cluster file.
+  ///
+  /// @param edit receives the text of the usual file
+  public static ServerCluster start(
+      Path folder,
+      int nodes,
+      Topology topology,
+      List<Key> splits,
+      Set<Extra> extras,
+      UnaryOperator<String> edit)
+      throws IOException, InterruptedException {
     boolean withLinks = extras.contains(Extra.LINKS);
     boolean withCoordinator = extras.contains(Extra.COORDINATOR);
     if (nodes < 1 || (nodes > NODES_MAX && !topology.isFederated())) {
@@ -138,6 +153,7 @@ public final class ServerCluster implements AutoCloseable {
                     .map(key -> "0x" + HexFormat.of().formatHex(key.toByteArray()))
                     .toList(),
                 topology.isFederated()));
+    Files.writeString(launcher.clusterFile(), edit.apply(Files.readString(launcher.clusterFile())));
     List<Integer> ports = new ArrayList<>(launcher.ports());
     if ((withCoordinator || extras.contains(Extra.SPARE_SLOT)) && !topology.isFederated()) {
       ports.addAll(Processes.freePorts(1));

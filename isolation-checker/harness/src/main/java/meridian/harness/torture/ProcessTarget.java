@@ -60,6 +60,11 @@ final class ProcessTarget implements ClusterUnderTest {
     return new ProcessTarget(cluster, splits, !changes.isEmpty() || topology.isFederated());
   }
 
+  /// Returns a target that owns and closes the running servers of a federation.
+  static ProcessTarget ofFederation(ServerCluster cluster) {
+    return new ProcessTarget(cluster, ServerCluster.DEFAULT_SPLITS, true);
+  }
+
   ServerCluster cluster() {
     return cluster;
   }

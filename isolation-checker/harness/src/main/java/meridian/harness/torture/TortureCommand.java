@@ -60,6 +60,7 @@ import picocli.CommandLine.Spec;
       "  meridian torture --minutes 60 --nemesis kill,pause,split,merge,join,replace-disk",
       "  meridian torture --sql --nemesis kill,partition",
       "  meridian torture --federation 4",
+      "  meridian torture --federation 4 --peer 7",
       "  meridian torture --network",
       "  meridian torture --gateways --nemesis kill,pause",
       "  meridian torture --gateways --workload etcd --nemesis kill,partition,clock,split",

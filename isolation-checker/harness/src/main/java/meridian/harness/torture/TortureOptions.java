@@ -74,6 +74,13 @@ final class TortureOptions {
   private Optional<Integer> federation = Optional.empty();
 
   @Option(
+      names = "--peer",
+      paramLabel = "N",
+      description =
+          "With --federation, start a second federation of N server processes, whose n2 lies too. The two exchange messages, and each fault strikes both (nemeses: kill,pause).")
+  private Optional<Integer> peer = Optional.empty();
+
+  @Option(
       names = "--one-region",
       description =
           "Put all server processes in one region, so that leaders gather and clients route to them.")
@@ -361,7 +368,7 @@ final class TortureOptions {
       return List.of();
     }
     List<Nemesis> able = supportedNemeses();
-    if (nemeses.isEmpty() && federation.isPresent()) {
+    if (nemeses.isEmpty() && federation.isPresent() && peer.isEmpty()) {
       return DEFAULT_NEMESES_FEDERATED;
     }
     if (nemeses.isEmpty()) {
@@ -485,6 +492,9 @@ final class TortureOptions {
             nemeses(),
             splits.orElse(ServerCluster.DEFAULT_SPLITS),
             changes());
+    if (peer.isPresent()) {
+      return PeersTarget.start(servers, folder, peer.get(), topology());
+    }
     return federation.isPresent() ? FederationTarget.start(servers) : servers;
   }
 
@@ -535,6 +545,7 @@ final class TortureOptions {
             .count();
     upgradeFrom.ifPresent(libraries -> checkUpgrade(libraries, ways > 0));
     federation.ifPresent(members -> checkFederation(members, ways > 0));
+    peer.ifPresent(this::checkPeer);
     if (isOneRegion && (!connect.isEmpty() || inProcess.isPresent() || upgradeFrom.isPresent())) {
       throw usageError("--one-region excludes --connect, --in-process and --upgrade-from");
     }
@@ -577,6 +588,15 @@ final class TortureOptions {
               .formatted(
                   String.join(", ", ReconfigurationKind.labels()),
                   String.join(", ", SelfCheckingClient.NAMES)));
+    }
+  }
+
+  private void checkPeer(int members) {
+    if (members < Configuration.MEMBERS_MIN || members > Configuration.MEMBERS_MAX) {
+      throw usageError("--peer: expected 4 to 16 members, not " + members);
+    }
+    if (federation.isEmpty() || nemeses.contains(Nemesis.PARTITION.label())) {
+      throw usageError("--peer needs --federation, and excludes the nemesis partition");
     }
   }
 

@@ -40,6 +40,10 @@ public enum FederatedCoveragePoint {
   KEY_CHANGES,
   MEMBER_CHANGES,
   MEMBER_CHANGES_ON_SLOW_LINKS,
+  PEER_CHANGES,
+  DELIVERED_MESSAGES,
+  FOLLOWED_CONFIGURATIONS,
+  REFUSED_SHIPMENTS,
   CONGESTED_ENVELOPES;
 
   private final String label = name().toLowerCase(Locale.ROOT).replace('_', ' ');

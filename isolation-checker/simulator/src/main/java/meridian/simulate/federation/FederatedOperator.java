@@ -13,7 +13,10 @@ import meridian.federation.entry.Approval;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Configuration;
+import meridian.federation.membership.ConfigurationProposals;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.PeerFederation;
+import meridian.federation.membership.Peers;
 import meridian.federation.node.FederatedNode;
 import meridian.federation.testbed.FederatedDisk;
 import meridian.ledger.format.Signer;
@@ -58,6 +61,21 @@ final class FederatedOperator {
       world.at(
           chance.between(world.nowMicros(), endMicros), () -> changeRights(chance.between(1, 3)));
     }
+  }
+
+  /// Changes a key or the members at once, since a peer must follow each.
+  void changeSigners(FederatedMachine victim) {
+    if (chance.flip()) {
+      changeMembers();
+    } else {
+      replaceDisk(plan.toleratesLoss() ? victim : cluster.site(plan.faulty().iterator().next()));
+    }
+  }
+
+  void changePeers(List<PeerFederation> peers, Runnable then) {
+    Configuration wanted = approved.withPeers(new Peers(peers));
+    approve(
+        FederatedCoveragePoint.PEER_CHANGES, ConfigurationProposals.enact(approved, wanted), then);
   }
 
   Optional<String> unfinished() {
@@ -137,7 +155,10 @@ final class FederatedOperator {
   }
 
   private void approve(FederatedCoveragePoint kind, List<Member> members, Runnable then) {
-    Configuration proposal = approved.successor(members).withRules(Configuration.RULES_LATEST);
+    approve(kind, approved.successor(members).withRules(Configuration.RULES_LATEST), then);
+  }
+
+  private void approve(FederatedCoveragePoint kind, Configuration proposal, Runnable then) {
     List<ConfigurationChange> approvals =
         approved.members().stream()
             .map(Member::number)
@@ -150,7 +171,7 @@ final class FederatedOperator {
     submit(
         kind,
         approvals,
-        next -> rightsOf(next).equals(rightsOf(proposal)),
+        next -> next.number() >= proposal.number() && rightsOf(next).equals(rightsOf(proposal)),
         next -> {
           approved = next;
           then.run();

@@ -39,6 +39,13 @@ class FederatedSimulationTest {
   }
 
   @Test
+  void twoFederationsExchangeMessagesAndReproduceTheirRun() {
+    Summary first = SendingSimulation.run(1, 4, 7, true, Optional.empty());
+    assertTrue(first.commits() > 5, first::line);
+    assertEquals(first, SendingSimulation.run(1, 4, 7, true, Optional.empty()));
+  }
+
+  @Test
   void latencyIsWithinATenthOfTheNetworkDelays() {
     List<LatencyRow> rows = FederatedLatency.table(4, List.of(), 1);
     assertEquals(20, rows.size());

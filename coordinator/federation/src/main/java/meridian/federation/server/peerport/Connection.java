@@ -30,7 +30,8 @@ final class Connection {
     PONG,
     ENVELOPE,
     EXPRESS_HELLO,
-    LOOKUP_HELLO
+    LOOKUP_HELLO,
+    FOREIGN_HELLO
   }
 
   static final int ENVELOPE_BYTES_MAX = 2 * Limits.MESSAGE_BYTES_MAX;

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import meridian.client.grpc.Dial;
+import meridian.federation.courier.PeerAddress;
 import meridian.federation.entry.Rekey;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.server.peerport.Connection.Kind;
@@ -39,12 +40,22 @@ final class InboundConnections {
   private final PeerAuthenticator authenticator;
   private final Function<NodeId, Optional<Peer>> peers;
   private final BiConsumer<NodeId, byte[]> receiver;
+  private final ForeignLinks foreign;
   private final Meters meters;
 
   /// The connections with unfinished handshakes, oldest first.
   private final SequencedSet<Session> handshakes = new LinkedHashSet<>();
 
-  private record Origin(NodeId peer, PeerConnectionKind lane) {}
+  private record Origin(
+      NodeId peer, PeerConnectionKind lane, Optional<Peer.Federation> federation) {
+    Origin(NodeId peer, PeerConnectionKind lane) {
+      this(peer, lane, Optional.empty());
+    }
+
+    Origin(Peer peer, PeerConnectionKind lane) {
+      this(peer.id(), lane, peer.federation());
+    }
+  }
 
   private final Map<Origin, Session> sessions = new HashMap<>();
 
@@ -55,7 +66,9 @@ final class InboundConnections {
       PeerAuthenticator authenticator,
       Function<NodeId, Optional<Peer>> peers,
       BiConsumer<NodeId, byte[]> receiver,
+      ForeignLinks foreign,
       Meters meters) {
+    this.foreign = foreign;
     this.authenticator = authenticator;
     this.peers = peers;
     this.receiver = receiver;
@@ -101,6 +114,10 @@ final class InboundConnections {
     for (PeerConnectionKind lane : PeerConnectionKind.values()) {
       disconnect(new Origin(peer, lane));
     }
+  }
+
+  void disconnectForeign(Peer peer) {
+    disconnect(new Origin(peer, PeerConnectionKind.FOREIGN));
   }
 
   private void disconnect(Origin origin) {
@@ -161,6 +178,10 @@ final class InboundConnections {
       if (peer.isEmpty()) {
         lane = PeerConnectionKind.openedBy(kind);
         var hello = Decoder.decode(content, PeerAuthenticator.Hello::read);
+        if (lane == PeerConnectionKind.FOREIGN) {
+          authenticateForeign(hello);
+          return;
+        }
         peers
             .apply(hello.from())
             .ifPresentOrElse(
@@ -171,7 +192,11 @@ final class InboundConnections {
       } else {
         CodecSupport.require(kind == Kind.ENVELOPE, "expected an envelope");
         hasRequest = true;
-        receiver.accept(peer.orElseThrow().id(), content);
+        if (lane == PeerConnectionKind.FOREIGN) {
+          foreign.received(peer.orElseThrow(), content);
+        } else {
+          receiver.accept(peer.orElseThrow().id(), content);
+        }
       }
     }
 
@@ -188,8 +213,21 @@ final class InboundConnections {
           .ifPresentOrElse(this::refuse, () -> admit(claimed));
     }
 
+    private void authenticateForeign(PeerAuthenticator.Hello hello) {
+      foreign
+          .find(new PeerAddress(hello.federation(), hello.from()))
+          .ifPresentOrElse(
+              claimed ->
+                  authenticator
+                      .refusal(claimed, connection.socket())
+                      .ifPresentOrElse(this::refuse, () -> admit(claimed)),
+              () ->
+                  refuse(
+                      "its federation knows no peer with this server: both must name each other"));
+    }
+
     private void admit(Peer proven) {
-      var origin = new Origin(proven.id(), lane);
+      var origin = new Origin(proven, lane);
       disconnect(origin);
       handshakes.remove(this);
       sessions.put(origin, this);
@@ -226,7 +264,7 @@ final class InboundConnections {
 
     private void forget() {
       handshakes.remove(this);
-      peer.ifPresent(known -> sessions.remove(new Origin(known.id(), lane), this));
+      peer.ifPresent(known -> sessions.remove(new Origin(known, lane), this));
     }
   }
 }

@@ -27,6 +27,7 @@ import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.tls.Certificates;
+import meridian.tls.Membership;
 
 /// Authenticates peers. A certificate must come from the authority of the peer's organization. The
 /// connecting server must also sign a challenge with the key in its data directory. Once that key
@@ -105,7 +106,9 @@ public record PeerAuthenticator(
       X509Certificate[] chain = socket.peerCertificates().toArray(X509Certificate[]::new);
       ((X509TrustManager) trust(List.of(peer)).getTrustManagers()[0])
           .checkClientTrusted(chain, "UNKNOWN");
-      return ours.membership()
+      return peer.federation()
+          .map(other -> new Membership(other.cluster()))
+          .orElseGet(ours::membership)
           .complaintAboutNode(chain[0], peer.region().name(), peer.id().number());
     } catch (CertificateException | SSLPeerUnverifiedException untrusted) {
       return Optional.of("has expired, or is not from the authority of its organization");

@@ -1,6 +1,7 @@
 package meridian.federation.server.peerport;
 
 import java.util.stream.Stream;
+import meridian.federation.courier.Shipment;
 import meridian.federation.node.LinkRouter;
 import meridian.federation.server.peerport.Connection.Kind;
 import meridian.ledger.format.InvalidChain;
@@ -12,7 +13,10 @@ enum PeerConnectionKind {
   /// Carries small envelopes once the main connection has been congested.
   EXPRESS(Kind.EXPRESS_HELLO, LinkRouter.LARGE_BYTES),
   /// Carries a [ConfigurationLookupCall] and its reply.
-  LOOKUP(Kind.LOOKUP_HELLO, Connection.CONTROL_BYTES_MAX);
+  LOOKUP(Kind.LOOKUP_HELLO, Connection.CONTROL_BYTES_MAX),
+
+  /// Carries shipments between federations; see [ForeignLinks].
+  FOREIGN(Kind.FOREIGN_HELLO, Shipment.BYTES_MAX);
 
   final Kind hello;
   final int envelopeBytesMax;

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import meridian.federation.entry.Rekey;
 import meridian.federation.membership.Configuration;
@@ -43,6 +44,7 @@ public final class PeerPort implements Outbox {
   private final Meters meters;
   private final NetClient client;
   private final InboundConnections inbound;
+  private final ForeignLinks foreign;
   private final SortedMap<NodeId, Link> outbound = new ConcurrentSkipListMap<>();
   private final List<Long> timers = new ArrayList<>();
   private List<ConfigurationLookupCall> lookups = List.of();
@@ -64,6 +66,7 @@ public final class PeerPort implements Outbox {
     this.wan = wan;
     this.meters = meters;
     this.client = vertx.createNetClient();
+    this.foreign = new ForeignLinks(authenticator, client);
     this.inbound =
         new InboundConnections(
             authenticator,
@@ -73,6 +76,7 @@ public final class PeerPort implements Outbox {
                   meters.add(Meter.MESSAGES_RECEIVED, 1);
                   meters.add(Meter.BYTES_RECEIVED, body.length);
                 }),
+            foreign,
             meters);
   }
 
@@ -107,6 +111,16 @@ public final class PeerPort implements Outbox {
           _ -> new Link(peer, authenticator, client, () -> wan.oneWayNanos(region, peer.region())));
     }
     updateTls();
+  }
+
+  /// Replaces the servers of peer federations. Those that have changed or left are disconnected.
+  public void setForeignPeers(List<Peer> peers) {
+    foreign.replace(peers).forEach(inbound::disconnectForeign);
+    updateTls();
+  }
+
+  public ForeignLinks foreignLinks() {
+    return foreign;
   }
 
   /// Sets the addresses that are tried in turn while a peer is not at its own. Open connections
@@ -147,6 +161,7 @@ public final class PeerPort implements Outbox {
 
   private void tick() {
     outbound.values().forEach(Link::tick);
+    foreign.tick();
     lookups.forEach(ConfigurationLookupCall::tick);
   }
 
@@ -165,7 +180,10 @@ public final class PeerPort implements Outbox {
 
   private void updateTls() {
     presented = authenticator.certificates().map(Certificates::current);
-    tls = authenticator.serverContext(outbound.values().stream().map(Link::peer).toList());
+    tls =
+        authenticator.serverContext(
+            Stream.concat(outbound.values().stream().map(Link::peer), foreign.peers().stream())
+                .toList());
   }
 
   /// Sends an envelope to a peer. The clock stamp is omitted, so that no organization can advance
@@ -215,6 +233,7 @@ public final class PeerPort implements Outbox {
     timers.forEach(vertx::cancelTimer);
     outbound.values().forEach(Link::close);
     endLookups();
+    foreign.replace(List.of());
     inbound.close();
     return client
         .close()

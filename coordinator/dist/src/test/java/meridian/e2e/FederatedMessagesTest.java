@@ -1,0 +1,141 @@
+package meridian.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.cli.federation.FederationCommand;
+import meridian.client.Database;
+import meridian.client.Options;
+import meridian.client.PeerChannel;
+import meridian.client.PermanentException;
+import meridian.client.Watch;
+import meridian.dev.DevFederation;
+import meridian.dev.FederationPlan;
+import meridian.model.Change;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.PeerKeys;
+import meridian.model.Value;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// The Java client and the commands, between two federations with real connections.
+@Tag("slow")
+class FederatedMessagesTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Options OPTIONS = Options.defaults().withTimeout(PATIENCE);
+
+  @TempDir private Path folder;
+  private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
+
+  private Path create(String name, String peers) throws IOException {
+    Path home = folder.resolve(name);
+    new FederationPlan(4, 1, List.of("local"), Optional.empty(), false, List.of()).create(home);
+    Path file = home.resolve("cluster.yaml");
+    Files.writeString(file, naming(peers, file).replace("cluster: dev", "cluster: " + name));
+    return home;
+  }
+
+  private static String naming(String peers, Path file) throws IOException {
+    return Files.readString(file)
+        .replaceFirst("rules: 3\n(  peers: .*\n)?", "rules: 3\n  peers: [" + peers + "]\n");
+  }
+
+  private static String run(DevFederation federation, int node, String... arguments) {
+    var said = new StringWriter();
+    String address = federation.cluster().nodes().get(node - 1).address().toString();
+    int code =
+        new CommandLine(new FederationCommand())
+            .setOut(new PrintWriter(said))
+            .setErr(new PrintWriter(said))
+            .execute(
+                Stream.concat(Stream.of(arguments), Stream.of("--at", address))
+                    .toArray(String[]::new));
+    return said + "exit " + code;
+  }
+
+  private static void assertMatches(String pattern, String text) {
+    assertTrue(Pattern.compile(pattern, Pattern.DOTALL).matcher(text).find(), text);
+  }
+
+  @Test
+  void messagesWaitForAPeerAndThenArriveInOrder() throws Exception {
+    Path tradeHome = create("trade", "");
+    try (var trade = new DevFederation(tradeHome, crashes::add);
+        Database sender = trade.connect(new NodeId(1), OPTIONS)) {
+      Path bankHome = create("bank", "{cluster: ../trade/cluster.yaml}");
+      assertEquals(Optional.empty(), trade.awaitReady());
+      assertMatches("has no peer 'bank'.*exit 77", run(trade, 1, "send", "bank", "a", "1"));
+      Path next =
+          Files.writeString(
+              tradeHome.resolve("next.yaml"),
+              naming("{cluster: ../bank/cluster.yaml}", tradeHome.resolve("cluster.yaml")));
+      for (int member = 1; member <= 3; member++) {
+        String key = tradeHome.resolve("org" + member + "/member.key").toString();
+        assertMatches(
+            "peer bank is federation.*exit 0",
+            run(trade, member, "approve", next.toString(), "--key", key));
+      }
+      awaitStatus(trade, "bank +0 +0 +0 +0");
+      PeerChannel toBank = sender.peer("bank");
+      sender.transact(
+          tx -> {
+            toBank.send(tx, "first", Value.number(1));
+          });
+      assertFalse(toBank.awaitArrival("first", Duration.ofMillis(200)));
+      awaitStatus(trade, "bank +0 +1 +0 +0 .*reaches 0 of 4");
+
+      try (var bank = new DevFederation(bankHome, crashes::add);
+          Database receiver = bank.connect(new NodeId(2), OPTIONS)) {
+        assertMatches(
+            "second +arrived", run(trade, 2, "send", "bank", "second", "two\033", "--wait", "60s"));
+        assertFalse(toBank.isPending("first"));
+        PeerChannel fromTrade = receiver.peer("trade");
+        assertEquals(
+            List.of(new PeerChannel.Received(1, "first", Value.number(1))),
+            fromTrade.receive(0, 1));
+        assertMatches("2 +second +two\\?", run(bank, 3, "inbox", "trade", "--after", "1"));
+        try (Watch watch = fromTrade.watch(2)) {
+          toBank.send("third", Value.EMPTY);
+          List<Change> changes = List.of();
+          while (changes.isEmpty()) {
+            changes = watch.next().changes();
+          }
+          assertEquals(
+              new PeerChannel.Received(3, "third", Value.EMPTY),
+              fromTrade.received(changes.getFirst()));
+        }
+        Key forged = PeerKeys.incoming("trade", 4, Key.utf8("forged"));
+        assertThrows(PermanentException.class, () -> receiver.put(forged, Value.EMPTY));
+        fromTrade.send("reply", Value.EMPTY);
+        assertEquals("reply", toBank.receive(0, 10, PATIENCE).getFirst().name());
+      }
+    }
+    assertEquals(List.of(), crashes);
+  }
+
+  private static void awaitStatus(DevFederation federation, String pattern)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (!Pattern.compile(pattern).matcher(run(federation, 1, "status")).find()
+        && System.nanoTime() < deadline) {
+      Thread.sleep(100);
+    }
+    assertMatches(pattern, run(federation, 1, "status"));
+  }
+}
