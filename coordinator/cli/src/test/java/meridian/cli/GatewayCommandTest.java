@@ -32,6 +32,18 @@ class GatewayCommandTest {
   }
 
   @Test
+  void refusesAnUnusableEtcdPort() {
+    String connect = "--connect=127.0.0.1:1";
+    assertRefused("has no TLS", connect, "--etcd=0.0.0.0:2379");
+    assertRefused(
+        "already used for http", connect, "--http=127.0.0.1:2379", "--etcd=127.0.0.1:2379");
+    assertRefused(
+        "expected http://HOST:PORT", connect, "--etcd=127.0.0.1:0", "--etcd-advertise=gw1:2379");
+    assertRefused(
+        "no port to advertise", connect, "--http=127.0.0.1:0", "--etcd-advertise=http://gw1:2379");
+  }
+
+  @Test
   void refusesANegativeShutdownDelay() {
     var err = new StringWriter();
     var command = new CommandLine(new GatewayCommand()).setErr(new PrintWriter(err, true));

@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -44,6 +47,7 @@ import meridian.gateway.access.NetworkConnector;
 import meridian.gateway.access.TestServer;
 import meridian.gateway.kv.JsonClient;
 import meridian.model.ErrorReason;
+import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.model.UserSpace;
 import meridian.model.Value;
@@ -64,7 +68,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the gateway's PostgreSQL and HTTP ports in front of a server with TLS and users.
+/// Tests the gateway's ports in front of a server with TLS and users.
 @Tag("slow")
 @Timeout(180)
 class SecureGatewayTest {
@@ -80,7 +84,21 @@ class SecureGatewayTest {
   private static Ports plain;
   private static Ports vouching;
 
-  private record Ports(HostPort postgres, HostPort http) {
+  private record Ports(HostPort postgres, HostPort http, HostPort etcd) {
+    /// Returns the HTTP status of a put through etcd's API.
+    int etcdPut(String certificate, String key) throws Exception {
+      var tls = Certificates.open(files(certificate)).current().context();
+      String body =
+          "{\"key\": \"%s\"}"
+              .formatted(Base64.getEncoder().encodeToString(Key.utf8(key).toByteArray()));
+      var put =
+          HttpRequest.newBuilder(URI.create("https://" + etcd + "/v3/kv/put"))
+              .POST(HttpRequest.BodyPublishers.ofString(body));
+      try (var client = HttpClient.newBuilder().sslContext(tls).build()) {
+        return client.send(put.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+      }
+    }
+
     JsonClient client(TlsFiles files) {
       return new JsonClient(
           HttpClient.newBuilder().sslContext(Certificates.open(files).current().context()).build(),
@@ -115,7 +133,10 @@ class SecureGatewayTest {
             "oregon",
             _ -> {});
     GATEWAYS.add(gateway);
-    return new Ports(gateway.listenForPostgres(ANY), gateway.listenForHttp(vertx, ANY));
+    return new Ports(
+        gateway.listenForPostgres(ANY),
+        gateway.listenForHttp(vertx, ANY),
+        gateway.listenForEtcd(vertx, ANY));
   }
 
   @BeforeAll
@@ -137,7 +158,13 @@ class SecureGatewayTest {
     for (String user : List.of("ada", "bob", "eve", "joe")) {
       server
           .node()
-          .addUser(user, SECRET, false, List.of(new Grant(Right.WRITE, Key.utf8("cart/"))));
+          .addUser(
+              user,
+              SECRET,
+              false,
+              List.of(
+                  new Grant(Right.WRITE, Key.utf8("cart/")),
+                  new Grant(Right.WRITE, EtcdSpace.stored(Key.utf8("cart/").toByteArray()))));
     }
   }
 
@@ -190,6 +217,14 @@ class SecureGatewayTest {
                 PermanentException.class,
                 () -> Meridian.connectFor(claim, address, Options.defaults()))
             .errorReason());
+  }
+
+  @Test
+  void theEtcdPortLogsUsersInByCertificateToo() throws Exception {
+    assertEquals(200, vouching.etcdPut("ada", "cart/1"));
+    assertEquals(403, vouching.etcdPut("ada", "price/1"));
+    assertEquals(400, vouching.etcdPut("ca=ca.crt", "cart/1"));
+    assertEquals(400, plain.etcdPut("ada", "cart/1"));
   }
 
   private static CallerConnectionPool vouchingPool() {

@@ -37,7 +37,8 @@ record TransactionRows(Transaction tx) implements Rows {
     for (var left = Optional.of(range); left.isPresent(); ) {
       Stretch stretch = tx.stretch(left.get());
       for (Reading.Row row : stretch.rows()) {
-        if (!visitor.test(new Entry(row.key(), row.value(), Optional.of(row.version())))) {
+        var version = Optional.of(row.version()).filter(at -> !at.equals(Reading.Row.UNCOMMITTED));
+        if (!visitor.test(new Entry(row.key(), row.value(), version))) {
           return;
         }
       }

@@ -41,6 +41,7 @@ import meridian.gateway.etcd.call.Responses;
 import meridian.gateway.http.PortLimits;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.NodeServer;
+import meridian.server.telemetry.Scrape;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -170,7 +171,7 @@ class EtcdPortTest {
   }
 
   @Test
-  void aStreamKeepsItsOrderAndEndsAfterItsResponses() {
+  void aStreamKeepsItsOrderAndEndsAfterItsResponses() throws Exception {
     var stream = client.open("Lease/LeaseKeepAlive", LeaseKeepAliveResponse.getDefaultInstance());
     for (int id = 0; id < 5_000; id++) {
       stream.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
@@ -180,6 +181,13 @@ class EtcdPortTest {
       assertEquals(id, stream.take().getID());
     }
     stream.awaitEnd();
+    eventually(
+        () -> {
+          try (var scrape = new Scrape()) {
+            port.addTo(scrape);
+            return scrape.finish().contains("{call=\"etcd_leasekeepalive\",outcome=\"ok\"} 1");
+          }
+        });
   }
 
   @Test

@@ -40,7 +40,7 @@ import meridian.simulate.oracle.EtcdOracle;
 /// leases, which it revokes or lets expire.
 final class KeyValueCaller {
   private static final List<EtcdError> FAULTS =
-      List.of(EtcdError.TIMED_OUT, EtcdError.TOO_MANY_REQUESTS, EtcdError.NO_SPACE);
+      List.of(EtcdError.TIMED_OUT, EtcdError.TOO_MANY_REQUESTS);
 
   private final EtcdWorkload workload;
   private final SimEtcdGateway gateway;
