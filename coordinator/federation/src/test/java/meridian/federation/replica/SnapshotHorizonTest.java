@@ -46,7 +46,8 @@ class SnapshotHorizonTest {
     pass(20, true);
     site.restart();
     assertKept();
-    pass(3, false);
+    pass(2, false);
+    net.skip(12_000); // Two renewals are lost, and the third is slow.
     pass(6, true);
     assertKept();
   }

@@ -24,14 +24,12 @@ import meridian.federation.transfer.Query;
 import meridian.federation.transfer.RangeRepair;
 import meridian.ledger.format.Hash;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
-import meridian.storage.RowSpan;
-import meridian.storage.StateExtent;
+import meridian.storage.StateFlush;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.records.BufferedRecords;
@@ -316,25 +314,16 @@ class StateTransferTest {
 
   /// Damage that a scrub has not confirmed can be transient, so the old value may become readable.
   @Test
-  void aSkippedAdditionLeavesItsKeyUnreadableAcrossARestart() {
+  void aSkippedAdditionMarksItsKeyUpToItsOwnTimestamp() {
     stopAtDamage();
     net.skip(6_000);
     net.site(1, S1).restart();
     net.site(2, S1).restart();
-    net.drops = packet -> packet.message() instanceof ReplicaMessage.Submit && packet.from() == 4;
-    net.run(3_000);
-    assertFalse(site.replica.isAvailable());
-    net.drops = packet -> packet.to() == 4;
+    net.drops = _ -> false;
     net.run(6_000);
-    site.restart();
-    assertTrue(site.replica.appliedHeight() > 0);
-    assertTrue(
-        site.disk.openState().damage(S1).stream()
-            .anyMatch(
-                damage ->
-                    damage
-                        .extent()
-                        .equals(new StateExtent.Versions(RowSpan.of(KeyRange.point(A))))));
+    assertRepairedByRange();
+    Timestamp last = site.replica.state().latest(A).orElseThrow().ts();
+    assertTrue(site.flushed.contains(new StateFlush.Effect.Loses(List.of(A), last)));
   }
 
   @Test

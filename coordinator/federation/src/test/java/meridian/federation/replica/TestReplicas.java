@@ -51,6 +51,7 @@ final class TestReplicas {
     final MemoryBudget budget = new MemoryBudget();
     final int member;
     final ShardId shard;
+    final List<StateFlush.Effect> flushed = new ArrayList<>();
     FederatedReplica replica;
     long flushMillis;
     private OptionalLong flushEnd = OptionalLong.empty();
@@ -95,6 +96,7 @@ final class TestReplicas {
       }
       for (StateFlush flush : out.flushes()) {
         stateStore.flush(flush);
+        flushed.add(flush.effect());
         flushEnd = OptionalLong.of(millis + flushMillis);
       }
       if (flushEnd.isPresent() && millis >= flushEnd.getAsLong()) {
