@@ -64,7 +64,8 @@ class PassingTimeTest {
   }
 
   private static boolean hasCollected(Database db) {
-    KeyRange key = KeyRange.point(EtcdSpace.stored(bytes("z").toByteArray()));
+    // The coordinator would answer a repeated range from its buffer.
+    KeyRange key = KeyRange.point(EtcdSpace.stored(bytes("z" + db.now()).toByteArray()));
     try (var _ = db.watch(key, From.after(EtcdSpace.timestamp(0)))) {
       return false;
     } catch (PermanentException refused) {
