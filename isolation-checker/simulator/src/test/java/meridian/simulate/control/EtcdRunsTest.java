@@ -10,8 +10,8 @@ import meridian.simulate.workload.etcd.EtcdWorkload;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// etcd's API under faults. For more seeds, run `meridian simulate --workload etcd`, with and without
-/// `--control`.
+/// etcd's API under faults. For more seeds, run `meridian simulate --workload etcd`, with and
+/// without `--control`.
 @Tag("slow")
 class EtcdRunsTest {
   @Test
@@ -23,6 +23,7 @@ class EtcdRunsTest {
   }
 
   @Test
+  @Tag("extended")
   void noRevisionIsReusedAfterADisaster() {
     Seeds.runUntil(2, EtcdRunsTest::runWithDisaster, Seeds.reached("fault: recovery"));
   }

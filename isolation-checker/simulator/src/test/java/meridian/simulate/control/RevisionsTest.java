@@ -177,11 +177,15 @@ class RevisionsTest {
   void laterRequestsFollowAWriteThatWasPushedIntoTheFuture() {
     put(first, A);
     put(second, Z);
-    Timestamp future = writeUnpublished(A);
-    long pushed = put(first, A);
+    Timestamp future = writeUnpublished(key("a0"));
+    // Without a read, the gateway cannot foresee the commit's timestamp.
+    List<Long> revisions = new ArrayList<>();
+    startPuts(first, "a", 1, revisions);
+    awaitDistinct(revisions, 1);
+    long pushed = revisions.getFirst();
     assertTrue(pushed > EtcdSpace.revision(future));
     assertTrue(put(second, Z) > pushed);
-    assertEquals(Optional.of(EtcdSpace.timestamp(pushed)), versionOf(third, A).value());
+    assertEquals(Optional.of(EtcdSpace.timestamp(pushed)), versionOf(third, key("a0")).value());
   }
 
   @Test
