@@ -660,6 +660,21 @@ class AccessTest {
   }
 
   @Test
+  void anOwnerMustExist() throws Exception {
+    addUser("keeper", "");
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create table owned(id int)");
+      sql(root, "alter table owned owner to keeper");
+      sql(root, "alter table owned owner to postgres");
+      refusedSql("42704", root, "alter table owned owner to nobody");
+      refusedSql("42704", root, "create schema authorization nobody");
+      refusedSql("42704", root, "create database unowned owner nobody");
+      sql(root, "drop table owned");
+    }
+  }
+
+  @Test
   void aDetachedPartitionLosesItsGrants() throws Exception {
     addUser("archivist", "");
     addUser("meter", "");

@@ -208,7 +208,8 @@ public sealed interface Definition {
   /// An enum, with its labels in sort order. Rows and indexes store the labels as text.
   ///
   /// @param orders the `enumsortorder` of each label
-  record EnumType(long number, String name, List<String> labels, List<Float> orders)
+  /// @param renames how often a label has been renamed
+  record EnumType(long number, String name, List<String> labels, List<Float> orders, long renames)
       implements UserType {
     public EnumType {
       labels = List.copyOf(labels);
@@ -216,7 +217,7 @@ public sealed interface Definition {
     }
 
     public EnumType(long number, String name, List<String> labels) {
-      this(number, name, labels, counted(labels.size()));
+      this(number, name, labels, counted(labels.size()), 0);
     }
 
     private static List<Float> counted(int count) {
@@ -239,18 +240,19 @@ public sealed interface Definition {
         order = (orders.get(position - 1) + orders.get(position)) / 2;
       }
       if (orders.contains(order)) {
-        return new EnumType(number, name, labels).withLabel(position, label);
+        return new EnumType(number, name, labels, counted(labels.size()), renames)
+            .withLabel(position, label);
       }
       var moreLabels = new ArrayList<>(labels);
       var moreOrders = new ArrayList<>(orders);
       moreLabels.add(position, label);
       moreOrders.add(position, order);
-      return new EnumType(number, name, moreLabels, moreOrders);
+      return new EnumType(number, name, moreLabels, moreOrders, renames);
     }
 
     @Override
     public UserType identified(long otherNumber, String otherName) {
-      return new EnumType(otherNumber, otherName, labels, orders);
+      return new EnumType(otherNumber, otherName, labels, orders, renames);
     }
   }
 

@@ -87,8 +87,11 @@ final class DefinitionCodec {
       case Definition.EnumType type -> {
         out.text("type " + type.name()).integer(ENUM).text(type.name());
         writeAll(out, type.labels(), out::text);
-        if (!isFormer && !type.hasCountedOrders()) {
+        if (!isFormer && (!type.hasCountedOrders() || type.renames() > 0)) {
           writeAll(out.integer(DIALECT), type.orders(), order -> out.real(order.floatValue()));
+        }
+        if (!isFormer && type.renames() > 0) {
+          out.integer(type.renames());
         }
       }
 
@@ -172,7 +175,14 @@ final class DefinitionCodec {
     out.integer(DIALECT);
     List<ConstraintDefinition.ForeignKey> keys =
         table.constraints(ConstraintDefinition.ForeignKey.class);
-    boolean hasPartitioning = !isFormer && !table.partitioning().equals(Partitioning.NONE);
+    boolean hasHistory =
+        !isFormer
+            && (!table.droppedColumns().isEmpty()
+                || table.indexes().stream()
+                    .anyMatch(
+                        one -> one.declared().status() != IndexDeclaration.Status.INDEPENDENT));
+    boolean hasPartitioning =
+        hasHistory || (!isFormer && !table.partitioning().equals(Partitioning.NONE));
     boolean hasKeyOptions =
         hasPartitioning
             || (!isFormer
@@ -215,6 +225,10 @@ final class DefinitionCodec {
     }
     if (hasPartitioning) {
       table.partitioning().write(out);
+    }
+    if (hasHistory) {
+      writeAll(out, table.droppedColumns(), out::integer);
+      table.indexes().forEach(one -> out.text(one.declared().status().name()));
     }
   }
 
@@ -393,7 +407,11 @@ final class DefinitionCodec {
     }
     if (definition instanceof Definition.EnumType type) {
       return new Definition.EnumType(
-          type.number(), type.name(), type.labels(), readAll(in, in::real32));
+          type.number(),
+          type.name(),
+          type.labels(),
+          readAll(in, in::real32),
+          in.isAtEnd() ? 0 : in.integer());
     }
     if (definition instanceof ViewDefinition view) {
       return view.with(view.columns().stream().map(column -> declaration(in)).toList());
@@ -424,7 +442,14 @@ final class DefinitionCodec {
                       ? key.with(new ConstraintDefinition.ForeignKey.Options(in.bool(), places(in)))
                       : one);
     }
-    return in.isAtEnd() ? table : table.with(Partitioning.read(in));
+    if (!in.isAtEnd()) {
+      table = table.with(Partitioning.read(in));
+    }
+    return in.isAtEnd()
+        ? table
+        : table
+            .withDroppedColumns(places(in))
+            .mapIndexes(one -> one.with(IndexDeclaration.Status.valueOf(in.text())));
   }
 
   /// A key with a unique index is checked at once, whatever an earlier format has recorded.

@@ -1,16 +1,32 @@
 package meridian.sql.catalog;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// What the user has declared about an index, although it makes no difference to the entries.
+/// What the user has declared about an index beyond the form of its entries, and its status.
 ///
 /// @param method empty for `btree`
-/// @param classes for each key, what follows it: an operator class, an order such as `DESC`, both
-///   or an empty text; may be empty
+/// @param classes for each key, what follows it: a COLLATE clause, an operator class and an order
+///   such as `DESC`, each of which is optional; may be empty
 /// @param included the places of the columns after INCLUDE. Every lookup reads the row anyway.
-public record IndexDeclaration(String method, List<String> classes, List<Integer> included) {
+public record IndexDeclaration(
+    String method, List<String> classes, List<Integer> included, Status status) {
+  /// What has happened to an index. The names are stored.
+  public enum Status {
+    INDEPENDENT,
+    /// It is a partition's part of an equivalent index of the parent, which is not that of a key.
+    ATTACHED,
+    /// It is a partition's part of a primary key or a unique constraint of the parent.
+    ATTACHED_TO_KEY,
+    /// CREATE INDEX CONCURRENTLY has failed. It has no entries, and writers ignore it.
+    ABANDONED
+  }
+
+  private static final Pattern COLLATION = Pattern.compile("^COLLATE (\\S+) ?");
+
   public static final IndexDeclaration NONE = new IndexDeclaration("", List.of());
 
   public IndexDeclaration {
@@ -22,12 +38,25 @@ public record IndexDeclaration(String method, List<String> classes, List<Integer
     this(method, classes, List.of());
   }
 
+  public IndexDeclaration(String method, List<String> classes, List<Integer> included) {
+    this(method, classes, included, Status.INDEPENDENT);
+  }
+
   public IndexDeclaration including(List<Integer> places) {
-    return new IndexDeclaration(method, classes, places);
+    return new IndexDeclaration(method, classes, places, status);
+  }
+
+  /// Returns the name in the COLLATE clause of a key.
+  public Optional<String> collation(int key) {
+    return COLLATION
+        .matcher(clauses(key))
+        .results()
+        .map(one -> one.group(1).replace("\"", ""))
+        .findFirst();
   }
 
   public String operatorClass(int key) {
-    return clauses(key).replaceFirst(" ?(DESC|NULLS).*", "");
+    return COLLATION.matcher(clauses(key)).replaceFirst("").replaceFirst(" ?(DESC|NULLS).*", "");
   }
 
   public boolean isDescending(int key) {

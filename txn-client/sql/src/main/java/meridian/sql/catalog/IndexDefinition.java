@@ -62,7 +62,26 @@ public record IndexDefinition(
   /// Returns a filled copy that uses the entries stored under the given index number.
   public IndexDefinition filledAs(int entries) {
     return new IndexDefinition(
-        entries, name, kind, places, isOfConstraint, true, computed, declared);
+            entries, name, kind, places, isOfConstraint, true, computed, declared)
+        .with(isAbandoned() ? IndexDeclaration.Status.INDEPENDENT : declared.status());
+  }
+
+  public boolean isAttached() {
+    return declared.status() == IndexDeclaration.Status.ATTACHED
+        || declared.status() == IndexDeclaration.Status.ATTACHED_TO_KEY;
+  }
+
+  public IndexDefinition detached() {
+    return isAttached() ? with(IndexDeclaration.Status.INDEPENDENT) : this;
+  }
+
+  public boolean isAbandoned() {
+    return declared.status() == IndexDeclaration.Status.ABANDONED;
+  }
+
+  public IndexDefinition with(IndexDeclaration.Status status) {
+    return with(
+        new IndexDeclaration(declared.method(), declared.classes(), declared.included(), status));
   }
 
   public IndexDefinition ofConstraint() {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /// Finds the relatives of partitioned tables and of partitions, and what a partition has inherited.
 ///
 /// A partition has its own copy of each index, constraint and row trigger of its parent. No link is
-/// stored: the copy is the first one that is equivalent.
+/// stored: the copy is the first one that is equivalent, and for an index, is marked as attached.
 public record PartitionTree(Catalog catalog) {
   public Optional<TableDefinition> parent(TableDefinition table) {
     return table.partitioning().parent().flatMap(catalog::table);
@@ -56,8 +56,28 @@ public record PartitionTree(Catalog catalog) {
         index,
         indexes(parent),
         one -> traits(parent, one),
-        indexes(child),
-        one -> traits(child, one));
+        attached(child),
+        one -> traitsOfOriginal(child, one));
+  }
+
+  private static List<IndexDefinition> attached(TableDefinition table) {
+    return indexes(table).stream().filter(IndexDefinition::isAttached).toList();
+  }
+
+  /// Returns the indexes of a partition that can be attached to one of its parent, as they would
+  /// then be.
+  public static List<IndexDefinition> attachable(
+      TableDefinition parent, IndexDefinition index, TableDefinition child) {
+    return indexes(child).stream()
+        .filter(one -> !one.isAttached())
+        .map(
+            one ->
+                one.with(
+                    keyOf(parent, index).isPresent()
+                        ? IndexDeclaration.Status.ATTACHED_TO_KEY
+                        : IndexDeclaration.Status.ATTACHED))
+        .filter(one -> traitsOfOriginal(child, one).equals(traits(parent, index)))
+        .toList();
   }
 
   public static Optional<ConstraintDefinition> copyOf(
@@ -86,11 +106,26 @@ public record PartitionTree(Catalog catalog) {
 
   /// Returns the parent's index of which a table's index is the copy.
   public Optional<IndexDefinition> original(TableDefinition table, IndexDefinition index) {
-    return parent(table).flatMap(parent -> copyOf(table, index, parent));
+    return parent(table)
+        .flatMap(
+            parent ->
+                counterpart(
+                    index,
+                    attached(table),
+                    one -> traitsOfOriginal(table, one),
+                    indexes(parent),
+                    one -> traits(parent, one)));
   }
 
   public Optional<ConstraintDefinition> original(
       TableDefinition table, ConstraintDefinition constraint) {
+    if (constraint instanceof ConstraintDefinition.Unique key) {
+      return table
+          .index(key.index())
+          .filter(_ -> !key.isImplied())
+          .flatMap(index -> original(table, index))
+          .flatMap(index -> keyOf(parent(table).orElseThrow(), index));
+    }
     return parent(table).flatMap(parent -> copyOf(table, constraint, parent));
   }
 
@@ -145,16 +180,27 @@ public record PartitionTree(Catalog catalog) {
   }
 
   private static Object traits(TableDefinition table, IndexDefinition index) {
+    return traits(table, index, true);
+  }
+
+  /// The index of a key can be attached to one that belongs to no key.
+  private static Object traitsOfOriginal(TableDefinition table, IndexDefinition index) {
+    return traits(
+        table, index, index.declared().status() == IndexDeclaration.Status.ATTACHED_TO_KEY);
+  }
+
+  private static Object traits(TableDefinition table, IndexDefinition index, boolean includesKey) {
     IndexDefinition.Kind kind = table.shownKind(index);
     return List.of(
         kind == IndexDefinition.Kind.PRIMARY ? IndexDefinition.Kind.UNIQUE : kind,
-        keyOf(table, index).map(ConstraintDefinition::timing),
+        keyOf(table, index).filter(_ -> includesKey).map(ConstraintDefinition::timing),
         index
             .computed()
             .<Object>map(all -> all.terms().map(term -> StoredSql.tokens(term.sql())).toList())
             .orElseGet(() -> table.columnNames(index.places())),
         index.computed().flatMap(IndexExpressions::predicate).isPresent(),
-        index.shown().including(List.of()),
+        index.shown().method(),
+        index.shown().classes(),
         table.columnNames(index.declared().included()));
   }
 

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /// @param placesUsed the number of stored positions ever assigned to columns
 /// @param indexesUsed the highest number ever assigned to an index
 /// @param comment the table's SQL comment; may be empty
+/// @param droppedColumns the [numbers][#columnNumber] that its dropped columns had
 public record TableDefinition(
     long number,
     String name,
@@ -28,7 +29,8 @@ public record TableDefinition(
     String comment,
     Contents contents,
     Placement placement,
-    Partitioning partitioning)
+    Partitioning partitioning,
+    List<Integer> droppedColumns)
     implements Definition.Named {
   /// Where the rows come from. The names are stored.
   public enum Contents {
@@ -47,6 +49,7 @@ public record TableDefinition(
     columns = List.copyOf(columns);
     indexes = List.copyOf(indexes);
     constraints = List.copyOf(constraints);
+    droppedColumns = droppedColumns.stream().sorted().toList();
   }
 
   public TableDefinition(
@@ -73,7 +76,8 @@ public record TableDefinition(
         comment,
         contents,
         placement,
-        Partitioning.NONE);
+        Partitioning.NONE,
+        List.of());
   }
 
   /// Returns the column at a position in the stored row.
@@ -99,6 +103,44 @@ public record TableDefinition(
   /// Returns the columns without those of a schema change in progress.
   public List<ColumnDefinition> visibleColumns() {
     return columns.stream().filter(column -> !SchemaChangeGuards.isGuard(column.name())).toList();
+  }
+
+  /// Returns the `attnum` of the visible column at a position, which is counted from 0. Unlike a
+  /// place, it survives a change of type.
+  public int columnNumber(int position) {
+    int columnNumber = position + 1;
+    for (int dropped : droppedColumns) {
+      columnNumber += dropped <= columnNumber ? 1 : 0;
+    }
+    return columnNumber;
+  }
+
+  public int columnNumber(ColumnDefinition column) {
+    return columnNumber(visibleColumns().indexOf(column));
+  }
+
+  /// Removes columns, whose numbers stay used.
+  public TableDefinition dropColumns(Predicate<ColumnDefinition> isDropped) {
+    Stream<Integer> numbers = visibleColumns().stream().filter(isDropped).map(this::columnNumber);
+    return withColumns(columns.stream().filter(isDropped.negate()).toList())
+        .withDroppedColumns(Stream.concat(droppedColumns.stream(), numbers).toList());
+  }
+
+  public TableDefinition withDroppedColumns(List<Integer> numbers) {
+    return new TableDefinition(
+        number,
+        name,
+        stamp,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        constraints,
+        comment,
+        contents,
+        placement,
+        partitioning,
+        numbers);
   }
 
   /// Returns a copy with the given indexes.
@@ -175,7 +217,8 @@ public record TableDefinition(
         comment,
         contents,
         placement,
-        partitioning);
+        partitioning,
+        droppedColumns);
   }
 
   private TableDefinition withProperties(
@@ -192,7 +235,8 @@ public record TableDefinition(
         comment,
         contents,
         placement,
-        partitioning);
+        partitioning,
+        droppedColumns);
   }
 
   public TableDefinition named(String other) {
@@ -208,7 +252,8 @@ public record TableDefinition(
         comment,
         contents,
         placement,
-        partitioning);
+        partitioning,
+        droppedColumns);
   }
 
   public TableDefinition commented(String text) {
@@ -224,7 +269,8 @@ public record TableDefinition(
         text,
         contents,
         placement,
-        partitioning);
+        partitioning,
+        droppedColumns);
   }
 
   /// Returns a copy with all its stored SQL changed.
@@ -301,7 +347,8 @@ public record TableDefinition(
             comment,
             contents,
             placement,
-            partitioning)
+            partitioning,
+            droppedColumns)
         .withParts(columns, indexes, constraints);
   }
 
@@ -491,7 +538,8 @@ public record TableDefinition(
         comment,
         contents,
         placement,
-        other);
+        other,
+        droppedColumns);
   }
 
   public boolean isTemporary() {

@@ -67,4 +67,19 @@ public final class Temporary {
   public static Catalog without(Catalog catalog) {
     return with(catalog, Map.of());
   }
+
+  /// Counts the renamed labels of the enums that a table stores. Another session cannot rename them
+  /// in the rows of a temporary table, which therefore has this count as its stamp.
+  public static long renames(Catalog catalog, TableDefinition table) {
+    return catalog.all(Definition.EnumType.class).stream()
+        .filter(type -> type.renames() > 0)
+        .filter(type -> catalog.containersOf(type).stream().anyMatch(one -> one.isUsedBy(table)))
+        .mapToLong(Definition.EnumType::renames)
+        .sum();
+  }
+
+  /// Whether a table is temporary, and its rows may have labels that have been renamed since.
+  public static boolean hasOldLabels(Catalog catalog, TableDefinition table) {
+    return table.isTemporary() && renames(catalog, table) > table.stamp();
+  }
 }

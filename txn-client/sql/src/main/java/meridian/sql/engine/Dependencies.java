@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
@@ -68,6 +69,16 @@ final class Dependencies {
       rules.checks().forEach(check -> add(check.condition()));
       rules.generated().values().forEach(this::add);
     }
+  }
+
+  /// Whether it uses a temporary table with a type of the user, whose changes cannot stamp that
+  /// table.
+  boolean hasUnstampedTypes() {
+    return tables.stream()
+        .map(table -> table.description().definition())
+        .filter(TableDefinition::isTemporary)
+        .flatMap(table -> table.columns().stream())
+        .anyMatch(column -> column.declared().userType().isPresent());
   }
 
   /// Whether it calls a volatile function of the user, directly or through stable ones.

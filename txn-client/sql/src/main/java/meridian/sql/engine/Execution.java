@@ -30,6 +30,9 @@ public interface Execution extends StorageContext, Sequences.Owner {
   /// Starts a nested statement of any kind, as a volatile function does.
   StatementResult execute(String sql, List<Type<?>> types, List<@Nullable Object> parameters);
 
+  /// Whether an open cursor of the session, or the outermost statement, uses a table.
+  boolean isInUse(long table);
+
   /// Runs some work, and undoes its changes if it throws.
   <T> T subtransaction(Supplier<T> work);
 

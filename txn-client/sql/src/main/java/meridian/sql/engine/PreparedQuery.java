@@ -70,7 +70,8 @@ public final class PreparedQuery {
     this.outputArguments = bound.outputArguments();
     this.parameterTypes = bound.parameterTypes();
     this.dependencies = new Dependencies(bound.command());
-    this.readsCatalog = bound.readsCatalog() || dependencies.readsCatalog;
+    this.readsCatalog =
+        bound.readsCatalog() || dependencies.readsCatalog || dependencies.hasUnstampedTypes();
     if (context instanceof StorageContext stored) {
       if (dependencies.readsCatalog) {
         stored.catalog().stored().require(Extent.WHOLE);
@@ -279,6 +280,11 @@ public final class PreparedQuery {
   /// Runs COPY FROM.
   public StatementResult load(Batches rows, Context context, Memory memory) {
     return start(List.of(), rows, context, memory);
+  }
+
+  public boolean uses(long table) {
+    return dependencies.tables.stream()
+        .anyMatch(one -> one.description().definition().number() == table);
   }
 
   /// Makes a run check the definitions on which this plan relies, even those of a table of which it

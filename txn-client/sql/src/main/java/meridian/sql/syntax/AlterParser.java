@@ -45,8 +45,7 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
             && RELATIONS.contains(kind)
             && kind != Kind.VIEW
             && in.peek(1).is("("))) {
-      tuning();
-      return new SchemaStatement.Tune(target, ifExists);
+      return new SchemaStatement.Tune(target, ifExists, tuning());
     }
     if (kind == Kind.INDEX && in.take("ATTACH", "PARTITION")) {
       return new SchemaStatement.AttachIndex(target.name(), in.qualifiedName());
@@ -185,15 +184,16 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
             verb.startsWith("ENABLE"),
             isAll);
       }
-      default -> {
-        tuning();
-        yield new TableAction.Tune();
-      }
+      default -> new TableAction.Tune(tuning());
     };
   }
 
-  /// Reads an action that only concerns PostgreSQL's owners, storage or statistics.
-  private void tuning() {
+  /// Reads an action that only concerns PostgreSQL's owners, storage or statistics. It returns the
+  /// name of a new owner.
+  private Optional<String> tuning() {
+    if (in.take("OWNER", "TO")) {
+      return in.role();
+    }
     if (in.peek(1).is("(") && !in.takeAny("SET", "RESET").isEmpty()) {
       elements.parameters(
           one -> {
@@ -201,12 +201,13 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
               throw PlacementParser.alone();
             }
           });
-    } else if (!in.takeAny("OWNER TO", "CLUSTER ON").isEmpty()) {
+    } else if (in.take("CLUSTER", "ON")) {
       in.label();
     } else if (in.takeAny("SET LOGGED", "SET UNLOGGED", "SET WITHOUT CLUSTER", "SET WITHOUT OIDS")
         .isEmpty()) {
       throw in.peek().isAny(MISSING) ? refusal(Kind.TABLE) : in.unexpected();
     }
+    return Optional.empty();
   }
 
   private TableAction.ColumnChange columnChange() {
@@ -238,7 +239,7 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
         if (!in.peek(1).is("(")) {
           yield identityOptions();
         }
-        tuning();
+        var _ = tuning();
         yield new TableAction.TuneColumn();
       }
       default -> {

@@ -72,10 +72,12 @@ public sealed interface Control extends Statement {
   }
 
   /// CREATE DATABASE, with messages about its options that have no effect.
-  record CreateDatabase(String name, List<String> warnings) implements OnDatabase {}
+  record CreateDatabase(String name, List<String> warnings, Optional<String> owner)
+      implements OnDatabase {}
 
   /// ALTER DATABASE, which has an effect only with a new name.
-  record AlterDatabase(String name, Optional<String> newName) implements OnDatabase {}
+  record AlterDatabase(String name, Optional<String> newName, Optional<String> owner)
+      implements OnDatabase {}
 
   /// DROP DATABASE.
   record DropDatabase(String name, boolean ifExists) implements OnDatabase {}

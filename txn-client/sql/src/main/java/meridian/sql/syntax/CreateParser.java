@@ -226,24 +226,31 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     }
     String source = in.textSince(start);
     // Every collation that is accepted has the same order, and an index is read in both directions.
-    common.elements().collation();
+    String collation =
+        common.elements().collation()
+            ? "COLLATE " + Identifiers.quoteIdent(in.peek(-1).value()) + " "
+            : "";
     String operatorClass = new IndexParser(in, queries.expressions()).operatorClass();
     boolean isDescending = in.takeAny("ASC", "DESC").equals("DESC");
     String unusual = isDescending ? "NULLS LAST" : "NULLS FIRST";
     String order =
         (isDescending ? " DESC" : "")
             + (in.takeAny("NULLS FIRST", "NULLS LAST").equals(unusual) ? " " + unusual : "");
-    return new Statement.Term(value, source, (operatorClass + order).strip());
+    return new Statement.Term(value, source, (collation + (operatorClass + order).strip()).strip());
   }
 
   private Statement schema() {
     boolean ifNotExists = ifNotExists();
-    if (in.take("AUTHORIZATION")) {
+    boolean isNamedAfterOwner = in.take("AUTHORIZATION");
+    if (isNamedAfterOwner) {
       List.of("CURRENT_USER", "CURRENT_ROLE", "SESSION_USER")
           .forEach(word -> in.refuse(word, "name the schema"));
     }
     String name = in.name();
-    in.after("AUTHORIZATION", in::label);
+    Optional<String> owner =
+        isNamedAfterOwner
+            ? Optional.of(name)
+            : in.after("AUTHORIZATION", in::role).flatMap(role -> role);
     var elements = new ArrayList<SchemaStatement>();
     while (in.take("CREATE")) {
       int at = in.offset();
@@ -277,7 +284,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
       elements.add(element);
     }
     in.refuse("GRANT", "create the schema first, and then its objects");
-    return new SchemaStatement.CreateSchema(name, ifNotExists, List.copyOf(elements));
+    return new SchemaStatement.CreateSchema(name, ifNotExists, owner, List.copyOf(elements));
   }
 
   private static SqlError notAnElement(int at) {

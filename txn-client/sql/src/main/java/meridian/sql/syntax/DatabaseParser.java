@@ -23,12 +23,16 @@ record DatabaseParser(Tokens in) {
   private Control.OnDatabase create() {
     String name = newName();
     var warnings = new ArrayList<String>();
+    Optional<String> owner = Optional.empty();
     in.take("WITH");
     while (!in.isAtEnd()) {
       int at = in.offset();
       String option = in.take("CONNECTION", "LIMIT") ? "CONNECTION LIMIT" : in.next().key();
       in.take("=");
       String value = in.takeAny("-") + in.next().value();
+      if (option.equals("OWNER") && !in.peek(-1).is("DEFAULT")) {
+        owner = Optional.of(value);
+      }
       String accepted =
           switch (option) {
             case "OWNER", "STRATEGY", "LOCALE_PROVIDER" -> ".*";
@@ -54,7 +58,7 @@ record DatabaseParser(Tokens in) {
             .at(at);
       }
     }
-    return new Control.CreateDatabase(name, warnings);
+    return new Control.CreateDatabase(name, warnings, owner);
   }
 
   private Control.OnDatabase drop() {
@@ -73,14 +77,13 @@ record DatabaseParser(Tokens in) {
           "ALTER DATABASE", Optional.of(name), Optional.empty(), SettingClause.parse(in));
     }
     if (in.take("OWNER", "TO")) {
-      in.label();
-      return new Control.AlterDatabase(name, Optional.empty());
+      return new Control.AlterDatabase(name, Optional.empty(), in.role());
     }
     if (!in.take("RENAME", "TO")) {
       throw SqlError.unsupported("ALTER DATABASE without RENAME TO, SET or RESET", "leave it out")
           .at(in.offset());
     }
-    return new Control.AlterDatabase(name, Optional.of(newName()));
+    return new Control.AlterDatabase(name, Optional.of(newName()), Optional.empty());
   }
 
   private String newName() {

@@ -110,7 +110,14 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
   private TableElement.Value value() {
     if (in.take("DEFAULT")) {
       int start = in.index();
-      var _ = expressions.restricted();
+      boolean isEnclosed = in.is("(");
+      Expr value = expressions.restricted();
+      if (!isEnclosed
+          && (value instanceof Expr.In
+              || value instanceof Expr.Between
+              || value instanceof Expr.Quantified)) {
+        throw new SqlError("42601", "this default needs parentheses").at(value.at());
+      }
       return new TableElement.Default(in.textSince(start));
     }
     if (in.is("GENERATED", "ALWAYS", "AS", "(")) {
@@ -151,7 +158,7 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
     return switch (kind) {
       case "CHECK" -> {
         String expression = in.enclosed(this::expression);
-        in.take("NO", "INHERIT");
+        in.refuse("NO INHERIT", "leave it out, since only partitions inherit checks");
         if (column.isEmpty()) {
           immediate();
         }

@@ -57,16 +57,27 @@ record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
       From.Alias alias = alias();
       return alias.name().isEmpty() ? join : new From.Renamed(at, join, alias);
     }
+    in.refuse("COLLATION FOR", "all text has the collation C");
     boolean isList = in.take("ROWS", "FROM");
     if (isList
         || in.peek(in.peek(1).is(".") ? 3 : 1).is("(")
         || in.is("CURRENT_SCHEMA")
         || in.is("CURRENT_USER")) {
-      List<Expr> calls = isList ? in.enclosed(() -> in.list(this::call)) : List.of(call());
+      List<Expr> calls = isList ? in.enclosed(() -> in.list(this::listedCall)) : List.of(call());
       return new From.Functions(at, calls, in.take("WITH", "ORDINALITY"), alias());
     }
     boolean isOnly = in.is("ONLY");
     return new From.Table(at, tableName(in), alias(), isOnly);
+  }
+
+  private Expr listedCall() {
+    Expr call = call();
+    if (in.is("AS")) {
+      throw SqlError.unsupported(
+              "a column definition list within ROWS FROM", "give the function its own item of FROM")
+          .at(in.offset());
+    }
+    return call;
   }
 
   /// In FROM, a call ends at its parenthesis, so `over` or `filter` after it can only be an alias.

@@ -103,7 +103,15 @@ record FunctionParser(Tokens in) {
             "NOT LEAKPROOF");
     return switch (words) {
       case "LANGUAGE" -> Map.entry("language", in.next().value());
-      case "AS" -> Map.entry("body", in.list(in::string).getFirst());
+      case "AS" -> {
+        String body = in.string();
+        if (in.is(",")) {
+          throw SqlError.unsupported("a function in an object file", "write it in SQL or PL/pgSQL")
+              .at(in.offset());
+        }
+        yield Map.entry("body", body);
+      }
+      case "LEAKPROOF" -> throw SqlError.unsupported("LEAKPROOF", "leave it out").at(in.offset());
       case "IMMUTABLE", "STABLE", "VOLATILE" -> Map.entry("volatility", words);
       case "STRICT", "RETURNS NULL ON NULL INPUT", "CALLED ON NULL INPUT" ->
           Map.entry("strictness", words);

@@ -8,6 +8,7 @@ import java.util.Optional;
 public sealed interface Query {
   /// A SELECT, up to its ORDER BY.
   ///
+  /// @param groupBy the items of GROUP BY, which stand for the grouping sets
   /// @param groupingSets none without GROUP BY, and one for a plain GROUP BY
   record Select(
       boolean isDistinct,
@@ -15,10 +16,16 @@ public sealed interface Query {
       List<Item> items,
       List<From> from,
       Optional<Expr> where,
+      List<Group> groupBy,
       List<List<Expr>> groupingSets,
       Optional<Expr> having,
       Map<String, Expr.Window> windows)
       implements Query {}
+
+  /// An item of GROUP BY.
+  ///
+  /// @param keyword ROLLUP, CUBE or GROUPING SETS, which have parts; empty for a list of keys
+  record Group(String keyword, List<Group> parts, List<Expr> keys) {}
 
   /// VALUES.
   record Values(int at, List<List<Expr>> rows) implements Query {}

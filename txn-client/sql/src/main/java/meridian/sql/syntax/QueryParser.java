@@ -115,6 +115,7 @@ final class QueryParser {
         List.of(table),
         Optional.empty(),
         List.of(),
+        List.of(),
         Optional.empty(),
         Map.of());
   }
@@ -142,10 +143,10 @@ final class QueryParser {
     List<From> from = tablesAfter("FROM");
     Optional<Expr> where = in.after("WHERE", expressions::expression);
     in.refuse("GROUP BY DISTINCT", "list each grouping set once");
+    List<Query.Group> groupBy =
+        in.take("GROUP", "BY", "ALL") || in.take("GROUP", "BY") ? in.list(this::group) : List.of();
     List<List<Expr>> sets =
-        in.take("GROUP", "BY", "ALL") || in.take("GROUP", "BY")
-            ? product(in.list(this::groupingSets))
-            : List.of();
+        groupBy.isEmpty() ? List.of() : product(groupBy.stream().map(this::groupingSets).toList());
     Optional<Expr> having = in.after("HAVING", expressions::expression);
     Map<String, Expr.Window> windows = new LinkedHashMap<>();
     for (boolean hasMore = in.take("WINDOW"); hasMore; hasMore = in.take(",")) {
@@ -155,7 +156,8 @@ final class QueryParser {
         throw new SqlError("42P20", "window " + Token.quoted(name) + " is already defined");
       }
     }
-    return new Query.Select(isDistinct, distinctOn, items, from, where, sets, having, windows);
+    return new Query.Select(
+        isDistinct, distinctOn, items, from, where, groupBy, sets, having, windows);
   }
 
   List<Query.Item> items() {
@@ -172,16 +174,25 @@ final class QueryParser {
         : Optional.empty();
   }
 
-  /// Reads an item of GROUP BY, and returns the sets that it stands for.
-  private List<List<Expr>> groupingSets() {
+  private Query.Group group() {
     if (in.take("GROUPING", "SETS")) {
-      return in.enclosed(() -> in.list(this::groupingSets)).stream().flatMap(List::stream).toList();
+      return new Query.Group("GROUPING SETS", in.enclosed(() -> in.list(this::group)), List.of());
     }
     String kind = in.peek(1).is("(") ? in.takeAny("ROLLUP", "CUBE") : "";
+    Supplier<Query.Group> plain = () -> new Query.Group("", List.of(), keys());
+    return kind.isEmpty() ? plain.get() : new Query.Group(kind, in.enclosedList(plain), List.of());
+  }
+
+  /// Returns the sets that an item of GROUP BY stands for.
+  private List<List<Expr>> groupingSets(Query.Group group) {
+    String kind = group.keyword();
     if (kind.isEmpty()) {
-      return List.of(keys());
+      return List.of(group.keys());
     }
-    List<List<Expr>> units = in.enclosedList(this::keys);
+    if (kind.equals("GROUPING SETS")) {
+      return group.parts().stream().flatMap(part -> groupingSets(part).stream()).toList();
+    }
+    List<List<Expr>> units = group.parts().stream().map(Query.Group::keys).toList();
     checkSets(units.size());
     return kind.equals("CUBE")
         ? product(units.stream().map(unit -> List.of(unit, List.<Expr>of())).toList())

@@ -109,7 +109,8 @@ public sealed interface SchemaStatement extends Statement {
       implements SchemaStatement {}
 
   /// CREATE SCHEMA.
-  record CreateSchema(String name, boolean ifNotExists, List<SchemaStatement> elements)
+  record CreateSchema(
+      String name, boolean ifNotExists, Optional<String> owner, List<SchemaStatement> elements)
       implements SchemaStatement {}
 
   /// CREATE EXTENSION.
@@ -170,8 +171,9 @@ public sealed interface SchemaStatement extends Statement {
   /// ATTACH PARTITION of an index.
   record AttachIndex(List<String> parent, List<String> partition) implements SchemaStatement {}
 
-  /// A change of an object's owner or storage parameters, which only requires that it exists.
-  record Tune(Target target, boolean ifExists) implements SchemaStatement {}
+  /// A change of an object's owner or storage parameters, which only requires that the object and
+  /// the role exist.
+  record Tune(Target target, boolean ifExists, Optional<String> owner) implements SchemaStatement {}
 
   /// RENAME TO.
   record Rename(Target target, boolean ifExists, String to) implements SchemaStatement {}

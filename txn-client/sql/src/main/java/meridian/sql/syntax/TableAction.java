@@ -32,7 +32,7 @@ public sealed interface TableAction {
   record PlaceRows(String column) implements TableAction {}
 
   /// An action on the table's owner, storage or statistics, which has no effect.
-  record Tune() implements TableAction {}
+  record Tune(Optional<String> owner) implements TableAction {}
 
   /// ALTER COLUMN.
   record AlterColumn(String name, ColumnChange change) implements TableAction {}

@@ -331,4 +331,11 @@ public class Tokens {
       throw SqlError.unsupported(phrase, remedy).at(at);
     }
   }
+
+  /// Reads a role, and returns its name unless a keyword stands for the session's user.
+  Optional<String> role() {
+    return takeAny("CURRENT_USER", "CURRENT_ROLE", "SESSION_USER").isEmpty()
+        ? Optional.of(label())
+        : Optional.empty();
+  }
 }

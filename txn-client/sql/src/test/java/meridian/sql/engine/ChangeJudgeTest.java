@@ -52,9 +52,11 @@ class ChangeJudgeTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "catalogs",
         "changes",
         "constraints",
         "corners",
+        "definition-texts",
         "keys",
         "partitions",
         "partition-conditions",

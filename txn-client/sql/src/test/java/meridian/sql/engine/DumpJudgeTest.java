@@ -30,7 +30,7 @@ class DumpJudgeTest {
       List.of(
           "select nspname, relname, relkind, attname, format_type(atttypid, atttypmod), attnotnull,"
               + " atthasdef, attidentity, attgenerated, col_description(c.oid, attnum)"
-              + " from pg_attribute join pg_class c on c.oid = attrelid"
+              + " from pg_attribute join pg_class c on c.oid = attrelid and not attisdropped"
               + " join pg_namespace n on n.oid = relnamespace where attnum > 0 and relkind in ('r', 'v', 'm') and "
               + OF_USER,
           "select nspname, relname, relkind, obj_description(c.oid, 'pg_class') from pg_class c"

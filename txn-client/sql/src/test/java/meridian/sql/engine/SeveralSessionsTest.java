@@ -161,4 +161,48 @@ class SeveralSessionsTest {
       return client.rows("SHOW app.x");
     }
   }
+
+  @Test
+  void aTemporaryTableIsRefusedOnceAnotherSessionHasRenamedOneOfItsLabels() {
+    ada.each(
+        "CREATE TYPE mood AS ENUM ('sad', 'ok')",
+        "CREATE TEMP TABLE t (m mood)",
+        "INSERT INTO t VALUES ('sad')",
+        "ALTER TYPE mood RENAME VALUE 'sad' TO 'blue'");
+    bob.each("ALTER TYPE mood ADD VALUE 'glad'");
+    assertEquals("blue", ada.rows("SELECT m FROM t"));
+    bob.each("ALTER TYPE mood RENAME VALUE 'blue' TO 'low'");
+    assertEquals("0A000", ada.state("SELECT m FROM t"));
+    ada.each("ALTER TABLE t ADD n int");
+    assertEquals("0A000", ada.state("SELECT m FROM t"));
+    ada.each("DROP TABLE t", "CREATE TEMP TABLE t AS SELECT 'low'::mood AS m");
+    assertEquals("low", ada.rows("SELECT m FROM t"));
+  }
+
+  @Test
+  void formsWhoseResultsWouldDifferAreRefused() {
+    ada.each(
+        "CREATE SEQUENCE s",
+        "CREATE TABLE t (n int)",
+        "CREATE VIEW v AS TABLE t",
+        "CREATE TYPE pair AS (a int, b int)",
+        "CREATE DOMAIN ordered AS pair",
+        "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'");
+    for (String sql :
+        List.of(
+            "CREATE VIEW w AS SELECT * FROM s",
+            "CREATE TABLE u (n int CHECK (n > 0) NO INHERIT)",
+            "CREATE TABLE u (types oidvector)",
+            "CREATE TRIGGER g AFTER INSERT ON v EXECUTE FUNCTION f()",
+            "CREATE FUNCTION g() RETURNS int LANGUAGE sql LEAKPROOF AS 'SELECT 1'",
+            "CREATE FUNCTION g(OUT int, OUT int) LANGUAGE sql AS 'SELECT (1, 2)'",
+            "ALTER TABLE pg_class DROP relname",
+            "SELECT json_populate_record(NULL::ordered, '{}')",
+            "SELECT * FROM ROWS FROM (json_to_record('{}') AS (a int))",
+            "SELECT pg_get_viewdef('v'::regclass, 20)",
+            "SET plpgsql.check_asserts = off",
+            "COPY (SELECT 1 INTO u) TO STDOUT")) {
+      assertEquals("0A000", ada.state(sql), sql);
+    }
+  }
 }

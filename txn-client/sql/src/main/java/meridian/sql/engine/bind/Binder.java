@@ -218,6 +218,11 @@ public final class Binder {
     return coercions.assign(value, target.type(), target.modifier(), target.name());
   }
 
+  /// See [ChangeableView#assignableColumns].
+  public Optional<List<Integer>> assignableColumns(View view) {
+    return ChangeableView.assignableColumns(this, view);
+  }
+
   /// Binds the query of a view, which sees none of the statement's names.
   Relation expand(View view) {
     var inner = new Binder(view.scope(), context, List.of());

@@ -58,7 +58,7 @@ record Calls(ScalarBinder scalars) {
   private Scalar resolve(Expr.Call call) {
     Arguments arguments = arguments(call);
     List<String> name = Relation.concat(call.qualifier(), List.of(call.name()));
-    List<Candidate> all = candidates(name, arguments);
+    List<Candidate> all = candidates(name, arguments, call.equals(scalars.binder().called));
     List<Candidate> candidates = Overloads.distinct(all);
     Optional<Candidate> exact = Overloads.exact(candidates, arguments.types());
     if (arguments.values().size() == 1
@@ -83,7 +83,7 @@ record Calls(ScalarBinder scalars) {
   /// Binds `value.name` as `name(value)`, if there is such a function.
   Optional<Scalar> asAttribute(String name, Scalar value) {
     var arguments = new Arguments(List.of(value), List.of(), false);
-    List<Candidate> candidates = Overloads.distinct(candidates(List.of(name), arguments));
+    List<Candidate> candidates = Overloads.distinct(candidates(List.of(name), arguments, false));
     if (candidates.stream().noneMatch(one -> one.accepts(arguments.types()))) {
       return asCast(List.of(name), value);
     }
@@ -128,7 +128,8 @@ record Calls(ScalarBinder scalars) {
     return new Arguments(values, names, hasVariadic);
   }
 
-  private List<Candidate> candidates(List<String> name, Arguments arguments) {
+  /// @param hasOutputs whether the outputs of a procedure have arguments too, as in CALL
+  private List<Candidate> candidates(List<String> name, Arguments arguments, boolean hasOutputs) {
     Binder binder = scalars.binder();
     List<Overload> builtIn =
         // The function of uuid-ossp is in whichever schema the extension was created in.
@@ -142,12 +143,29 @@ record Calls(ScalarBinder scalars) {
     return Stream.of(byUser.get(false), builtIn, byUser.get(true))
         .flatMap(List::stream)
         .filter(row -> row.kind() == Kind.FUNCTION)
+        .map(row -> hasOutputs ? row : withoutOutputs(row))
         .flatMap(
             row ->
                 Candidate.of(
                     row, arguments.values().size(), arguments.names(), arguments.hasVariadic())
                     .stream())
         .toList();
+  }
+
+  private static Overload withoutOutputs(Overload row) {
+    return row.body() instanceof Body.Procedure procedure
+        ? new Overload(
+            row.kind(),
+            row.name(),
+            procedure.inputs().stream().<Type<?>>map(row.parameters()::get).toList(),
+            row.result(),
+            row.volatility(),
+            row.isStrict(),
+            row.isVariadic(),
+            procedure.inputs().stream().map(row.parameterNames()::get).toList(),
+            row.defaults(),
+            row.body())
+        : row;
   }
 
   /// Binds `type(value)` as a cast, if that needs no function.
@@ -234,6 +252,9 @@ record Calls(ScalarBinder scalars) {
   private Scalar complete(Expr.Call written, Candidate chosen, Arguments arguments) {
     Scalar.Call call = apply(chosen, arguments);
     Body body = call.function().body();
+    if (written.equals(scalars.binder().called) && !(body instanceof Body.Procedure)) {
+      return call; // CALL reports this.
+    }
     if (body instanceof Body.Aggregate || body instanceof Body.Window) {
       return new Aggregates(scalars).bind(written, call, arguments.values());
     }

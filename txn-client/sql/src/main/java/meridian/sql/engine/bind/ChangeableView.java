@@ -1,8 +1,11 @@
 package meridian.sql.engine.bind;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.tree.ChangeableTable;
 import meridian.sql.engine.tree.Relation;
@@ -62,6 +65,39 @@ record ChangeableView(
     }
     return new ChangeableView(
         table, view.rowType(), scan.columns(), values, Scalars.and(conditions));
+  }
+
+  /// Returns the positions of the columns that PostgreSQL could assign through a view. It is empty
+  /// if PostgreSQL could not even delete rows through it.
+  static Optional<List<Integer>> assignableColumns(Binder binder, View view) {
+    if (!isSimple(view)) {
+      return Optional.empty();
+    }
+    Relation rows = binder.expand(view);
+    var values = new ArrayList<Scalar>(rows.columns());
+    while (!(rows instanceof Relation.Scan scan)) {
+      switch (rows) {
+        case Relation.Project(Relation input, var definitions) -> {
+          var sources = new HashMap<Scalar, Scalar>();
+          definitions.forEach(one -> sources.put(one.column(), one.value()));
+          values.replaceAll(value -> sources.getOrDefault(value, value));
+          rows = input;
+        }
+        case Relation.Filter filter -> rows = filter.input();
+        case Relation.Sort sort -> rows = sort.input();
+        default -> {
+          return Optional.empty();
+        }
+      }
+    }
+    return scan.table() instanceof ChangeableTable table
+            && table.description().definition().isMaterializedView()
+        ? Optional.empty()
+        : Optional.of(
+            IntStream.range(0, values.size())
+                .filter(i -> values.get(i) instanceof Column)
+                .boxed()
+                .toList());
   }
 
   private static void count(Scalar value, Binder binder) {

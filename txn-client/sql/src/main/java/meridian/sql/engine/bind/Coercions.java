@@ -47,7 +47,12 @@ record Coercions(Context context, Parameters parameters, Observer observer) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "%s must be type %s, not type %s", place, target, value.type());
     }
-    return convert(value, target, modifier, ASSIGNMENT_CAST);
+    return reported(value, convert(value, target, modifier, ASSIGNMENT_CAST));
+  }
+
+  private Scalar reported(Scalar value, Scalar converted) {
+    observer.conversion(value, converted);
+    return converted;
   }
 
   Scalar condition(Scalar value, String construct) {
@@ -59,7 +64,9 @@ record Coercions(Context context, Parameters parameters, Observer observer) {
     if (!Casts.isImplicit(value.type(), target)) {
       throw cannotCast(value, target);
     }
-    return value.type().equals(target) ? value : convert(value, target, NO_MODIFIER, IMPLICIT_CAST);
+    return value.type().equals(target)
+        ? value
+        : reported(value, convert(value, target, NO_MODIFIER, IMPLICIT_CAST));
   }
 
   /// Makes a literal whose type nothing has decided a text.

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import meridian.sql.engine.catalog.Catalog.FormerColumn;
@@ -49,6 +50,7 @@ record FromBinder(Binder binder, Scope scope) {
     var all = new Item(Relation.Values.UNIT, List.of());
     for (From written : items) {
       Item next = item(written, Relation.concat(changed, all.sources()));
+      var _ = together(changed, next.sources());
       changed.forEach(table -> refuseReference(next, table));
       Relation rows =
           all.sources().isEmpty()
@@ -72,6 +74,10 @@ record FromBinder(Binder binder, Scope scope) {
     try {
       binder.enter(1);
       Item item = dispatch(written, lateral);
+      item.sources()
+          .getLast()
+          .wholeRow()
+          .ifPresent(row -> binder.observer.item(written, item.columns(), row));
       binder.leave(1);
       scope.level().inputs.or(Scalars.ids(item.rows().columns()));
       return item;
@@ -121,7 +127,12 @@ record FromBinder(Binder binder, Scope scope) {
     Optional<View> view = binder.catalog.view(name);
     if (view.isPresent()) {
       return stored(
-          binder.expand(view.get()), written, view.get().schema(), view.get().rowType(), List.of());
+          binder.expand(view.get()),
+          written,
+          view.get().schema(),
+          view.get().rowType(),
+          List.of(),
+          position -> position + 1);
     }
     Table table =
         binder
@@ -146,12 +157,18 @@ record FromBinder(Binder binder, Scope scope) {
         written,
         table.schema(),
         table.rowType(),
-        table.primaryKey().stream().<Scalar>map(columns::get).toList());
+        table.primaryKey().stream().<Scalar>map(columns::get).toList(),
+        table::columnNumber);
   }
 
   /// Names the rows of a table or a view.
   private Item stored(
-      Relation rows, From.Table written, String schema, RecordType rowType, List<Scalar> key) {
+      Relation rows,
+      From.Table written,
+      String schema,
+      RecordType rowType,
+      List<Scalar> key,
+      IntUnaryOperator columnNumbers) {
     String name = written.name().getLast();
     List<Output> present =
         Result.of(rows, rowType.fields().orElseThrow().stream().map(Field::name).toList())
@@ -169,7 +186,9 @@ record FromBinder(Binder binder, Scope scope) {
             renamed(seen, untyped(written.alias()), name),
             Constructors.row(present, rowType),
             key);
-    var _ = binder.origins.set(item.sources().getFirst(), binder.catalog.relationOid(rowType));
+    var _ =
+        binder.origins.set(
+            item.sources().getFirst(), binder.catalog.relationOid(rowType), columnNumbers);
     return item;
   }
 

@@ -89,6 +89,10 @@ final class Locking {
     int before = versions.size();
     return switch (relation) {
       case Relation.Scan(ChangeableTable table, var columns, var positions, var access) -> {
+        if (table.description().definition().isMaterializedView()) {
+          throw SqlState.WRONG_OBJECT_TYPE.error(
+              "cannot lock rows in materialized view \"%s\"", table.rowType().name());
+        }
         tables.add(table);
         lockedTables++;
         versions.add(binder.newColumn(BYTEA, NO_MODIFIER));

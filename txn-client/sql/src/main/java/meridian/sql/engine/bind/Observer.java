@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import java.util.List;
 import java.util.function.Supplier;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.syntax.Expr;
@@ -11,6 +12,20 @@ public interface Observer {
   Observer NONE = new Observer() {};
 
   default void expression(Expr written, Scalar value) {}
+
+  /// Returns the object that stands for one occurrence of a value. It must equal that value.
+  default Scalar occurrence(Scalar value) {
+    return value;
+  }
+
+  /// Reports a conversion that the text does not ask for.
+  default void conversion(Scalar value, Scalar converted) {}
+
+  /// Reports the columns of an item of FROM that has a name.
+  default void item(From written, List<Output> columns, Scalar wholeRow) {}
+
+  /// Reports the values that `*`, `t.*` or `(value).*` stands for.
+  default void expansion(Expr star, List<Output> values) {}
 
   /// Reports a name in FROM that is not that of a WITH query.
   default void relation(From.Table written) {}

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Field;
 
@@ -33,10 +34,10 @@ final class Origins {
   }
 
   /// Notes that a source has the columns of a relation, and returns it.
-  Source set(Source source, int relation) {
+  Source set(Source source, int relation, IntUnaryOperator columnNumbers) {
     source.wholeRow().ifPresent(row -> set(row, new Field.Origin(relation, 0)));
     for (int i = 0; i < source.columns().size(); i++) {
-      set(source.columns().get(i).value(), new Field.Origin(relation, i + 1));
+      set(source.columns().get(i).value(), new Field.Origin(relation, columnNumbers.applyAsInt(i)));
     }
     return source;
   }

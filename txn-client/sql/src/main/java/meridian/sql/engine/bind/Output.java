@@ -4,7 +4,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Field;
 
 /// A named column of a query or of an item in FROM.
-record Output(String name, Scalar value) {
+public record Output(String name, Scalar value) {
   Field field() {
     return new Field(name, value.type(), value.modifier());
   }

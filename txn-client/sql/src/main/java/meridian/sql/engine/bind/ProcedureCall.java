@@ -32,8 +32,16 @@ record ProcedureCall(Command.Query query, List<Optional<Expr>> outputArguments) 
     return new ProcedureCall(
         new Command.Query(result.project(binder), result.fields()),
         procedure.outputs().stream()
-            .map(position -> argument(written, position, call.function()))
+            .map(
+                position ->
+                    argument(written, position, call.function())
+                        .filter(_ -> !isConverted(call.arguments().get(position))))
             .toList());
+  }
+
+  /// A variable cannot take an output of another type.
+  private static boolean isConverted(Scalar argument) {
+    return argument instanceof Scalar.Call || argument instanceof Scalar.EachElement;
   }
 
   private static Optional<Expr> argument(Expr.Call written, int position, Overload procedure) {

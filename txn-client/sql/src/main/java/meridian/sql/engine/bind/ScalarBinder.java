@@ -38,7 +38,7 @@ record ScalarBinder(Binder binder, Scope scope) {
   Scalar bind(Expr expression) {
     try {
       binder.enter(1);
-      Scalar bound = dispatch(expression);
+      Scalar bound = binder.observer.occurrence(dispatch(expression));
       binder.observer.expression(expression, bound);
       binder.leave(1);
       return bound;

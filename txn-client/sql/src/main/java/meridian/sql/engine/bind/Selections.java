@@ -219,6 +219,12 @@ record Selections(ScalarBinder scalars) {
 
   /// Returns the values that `*`, `t.*` or `(value).*` stands for. It is empty for all else.
   Optional<List<Output>> star(Expr expression) {
+    Optional<List<Output>> values = expansion(expression);
+    values.ifPresent(all -> scalars.binder().observer.expansion(expression, all));
+    return values;
+  }
+
+  private Optional<List<Output>> expansion(Expr expression) {
     return switch (expression) {
       case Expr.Star star when star.table().isEmpty() -> {
         List<Source> sources = scalars.scope().sources();

@@ -113,7 +113,8 @@ record Target(
     return binder.origins.set(
         new Source(
             alias, outputs, Optional.of(Constructors.row(outputs, rowType())), true, List.of()),
-        binder.catalog.relationOid(rowType()));
+        binder.catalog.relationOid(rowType()),
+        view.isEmpty() ? table::columnNumber : position -> position + 1);
   }
 
   /// Reads the table into the columns of a row, and the row's version.

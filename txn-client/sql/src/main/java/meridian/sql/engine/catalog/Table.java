@@ -95,4 +95,9 @@ public interface Table {
     /// It is empty if the sample does not tell.
     OptionalDouble shareBetween(Optional<Object> low, Optional<Object> high);
   }
+
+  /// Returns the `attnum` of the column at a position.
+  default int columnNumber(int position) {
+    return position + 1;
+  }
 }

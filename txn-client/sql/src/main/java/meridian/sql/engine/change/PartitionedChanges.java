@@ -96,7 +96,7 @@ final class PartitionedChanges implements RowChanges {
   @Override
   public Optional<@Nullable Object[]> prepareInsert(@Nullable Object[] values) {
     Partitions.Relative leaf = leafFor(values);
-    return of(leaf).prepareInsert(leaf.convert(values)).map(row -> lifted(leaf, row));
+    return of(leaf).prepareRouted(leaf.convert(values)).map(row -> lifted(leaf, row));
   }
 
   @Override

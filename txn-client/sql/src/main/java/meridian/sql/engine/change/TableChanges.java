@@ -138,6 +138,18 @@ final class TableChanges implements RowChanges {
     return beforeRow(Event.INSERT, List.of(), null, values).map(writer::complete);
   }
 
+  /// Like [#prepareInsert], for a row that a partitioned table has passed on to this partition.
+  Optional<@Nullable Object[]> prepareRouted(@Nullable Object[] values) {
+    Optional<@Nullable Object[]> row = beforeRow(Event.INSERT, List.of(), null, values);
+    if (!triggers.isEmpty()
+        && row.isPresent()
+        && !writer.table().description().partitions().orElseThrow().admits(row.get(), context)) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "moving row to another partition during a BEFORE FOR EACH ROW trigger is not supported");
+    }
+    return row.map(writer::complete);
+  }
+
   @Override
   public StoredRow insert(@Nullable Object[] complete) {
     StoredRow row = writer.insert(complete);

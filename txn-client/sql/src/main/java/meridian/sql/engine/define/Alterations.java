@@ -57,7 +57,15 @@ record Alterations(Draft draft) {
         draft
             .lookup()
             .optional(statement.ifExists(), () -> draft.lookup().relation(statement.name()));
-    if (entry.isEmpty() || statement.actions().stream().allMatch(Tune.class::isInstance)) {
+    if (entry.isEmpty()) {
+      return;
+    }
+    for (TableAction action : statement.actions()) {
+      if (action instanceof Tune(Optional<String> owner)) {
+        owner.ifPresent(draft.lookup()::requireRole);
+      }
+    }
+    if (statement.actions().stream().allMatch(Tune.class::isInstance)) {
       return;
     }
     if (Lookup.kindOf(entry.get()) == Kind.VIEW

@@ -33,6 +33,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.types.VectorType;
 import meridian.sql.syntax.SequenceOptions;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementParser;
@@ -86,11 +87,16 @@ record Columns(Draft draft) {
 
   Field field(String name, TypeName written, boolean hasCollation) {
     Field type = draft.binder().type(written);
-    if (hasCollation && ColumnTypes.element(type.type().base()).category() != Category.STRING) {
-      throw SqlState.DATATYPE_MISMATCH.error(
-          "collations are not supported by type %s", type.type());
+    if (hasCollation) {
+      requireCollatable(type.type());
     }
     return new Field(name, type.type(), type.modifier());
+  }
+
+  static void requireCollatable(Type<?> type) {
+    if (ColumnTypes.element(type.base()).category() != Category.STRING) {
+      throw SqlState.DATATYPE_MISMATCH.error("collations are not supported by type %s", type);
+    }
   }
 
   /// Returns a nullable column without a default.
@@ -119,6 +125,9 @@ record Columns(Draft draft) {
   ColumnDefinition typed(ColumnDefinition column, Field field) {
     Type<?> type = field.type();
     requireConcrete(field);
+    if (type instanceof VectorType) {
+      throw SqlError.unsupported("a column of type " + type, "use an ordinary array type");
+    }
     String encoding = ColumnTypes.encoding(type, field.modifier());
     Optional<String> userType =
         Oids.owner(draft.stored(), type.oid()).map(found -> draft.names().of(found).stored());

@@ -20,6 +20,7 @@ import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.TableRules;
@@ -53,9 +54,21 @@ record Completion(Draft draft) {
       checkViews();
       inPlace = inPlace();
       addWork();
+      draft.set(draft.stored().mapTables(this::withRenamesCounted));
     }
     return new SchemaChange(
         command, draft.stored(), List.copyOf(draft.work), List.copyOf(draft.notices), inPlace);
+  }
+
+  private TableDefinition withRenamesCounted(TableDefinition table) {
+    Catalog before = draft.before.stored();
+    return table.isTemporary()
+            && before
+                .table(table.number())
+                .filter(old -> Temporary.hasOldLabels(before, old))
+                .isEmpty()
+        ? table.stamped(Temporary.renames(draft.stored(), table))
+        : table;
   }
 
   /// Returns the columns of a view, unless it cannot be bound.

@@ -65,6 +65,9 @@ final class Draft {
   /// Whether the statement says ONLY, so that partitions do not get its indexes.
   boolean leavesPartitions;
 
+  /// Whether the statement says OR REPLACE, and so replaces the triggers of partitions too.
+  boolean replacesTriggers;
+
   /// The partitions whose rows, and the foreign keys whose parents, a change of partitions has put
   /// in doubt.
   final Set<Part> rechecked = new LinkedHashSet<>();
@@ -186,12 +189,26 @@ final class Draft {
     return copies.computeIfAbsent(table, _ -> new TreeMap<>());
   }
 
-  /// As PostgreSQL does, refuses to change a table whose rows have deferred checks.
-  void requireSettled(TableDefinition table, String command) {
-    if (context instanceof Execution running
+  /// As PostgreSQL does, refuses to change a table that a cursor or the calling statement uses.
+  void requireUnused(TableDefinition table, String command) {
+    if (context instanceof Execution running && running.isInUse(table.number())) {
+      throw SqlState.OBJECT_IN_USE.error(
+          "cannot %s \"%s\" because it is being used by active queries in this session",
+          command, names().of(table).name());
+    }
+  }
+
+  boolean hasDeferredChecks(TableDefinition table) {
+    return context instanceof Execution running
         && tree().family(table).stream()
             .map(TableDefinition::number)
-            .anyMatch(running.storage().deferred()::isPendingFor)) {
+            .anyMatch(running.storage().deferred()::isPendingFor);
+  }
+
+  /// Like [#requireUnused], for the partitions too, and also if the rows have deferred checks.
+  void requireSettled(TableDefinition table, String command) {
+    tree().family(table).forEach(one -> requireUnused(one, command));
+    if (hasDeferredChecks(table)) {
       throw SqlState.OBJECT_IN_USE
           .error(
               "cannot %s \"%s\" because it has pending trigger events",

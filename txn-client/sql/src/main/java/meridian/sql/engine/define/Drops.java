@@ -35,6 +35,9 @@ record Drops(Draft draft) {
           "dropping a partitioned index concurrently", "leave out CONCURRENTLY");
     }
     parts.forEach(this::requireIndependent);
+    parts.stream()
+        .filter(Part.Index.class::isInstance)
+        .forEach(index -> draft.requireUnused(draft.table(index.owner()), "DROP INDEX on"));
     drop(parts, statement.cascades());
   }
 
@@ -162,10 +165,7 @@ record Drops(Draft draft) {
   private static TableDefinition without(TableDefinition table, Set<Part> doomed) {
     long number = table.number();
     return table
-        .withColumns(
-            table.columns().stream()
-                .filter(column -> !doomed.contains(new Part.Column(number, column.place())))
-                .toList())
+        .dropColumns(column -> doomed.contains(new Part.Column(number, column.place())))
         .mapColumns(
             column ->
                 doomed.contains(new Part.Default(number, column.place()))

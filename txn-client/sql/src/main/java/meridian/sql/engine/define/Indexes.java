@@ -27,6 +27,7 @@ import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.TextType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
@@ -78,7 +79,7 @@ record Indexes(Draft draft) {
                 statement.name().orElseGet(() -> defaultName(entry.name(), statement)));
     if (!draft.naming().isFree(name, statement.ifNotExists())) {
       // The statement promises a usable index.
-      var _ = new Reindex(draft).finish(draft.names().relation(name).orElseThrow());
+      var _ = draft.names().relation(name).map(new Reindex(draft)::finish);
       return;
     }
     boolean isPlain =
@@ -96,7 +97,7 @@ record Indexes(Draft draft) {
         IntStream.range(0, keys.size())
             .mapToObj(
                 i ->
-                    withoutDefaultClass(
+                    withoutDefaults(
                         statement.keys().get(i).operatorClass(), keys.get(i).value().type()))
             .toList();
     String method = statement.method().equals("btree") ? "" : statement.method();
@@ -126,9 +127,17 @@ record Indexes(Draft draft) {
         statement.options().tablespace());
   }
 
-  private static String withoutDefaultClass(String clauses, Type<?> type) {
-    return clauses.replaceFirst(
-        "^" + Pattern.quote(ColumnTypes.operatorClass(type.base())) + "( |$)", "");
+  /// Leaves out the collation and the operator class that a key has anyway.
+  private static String withoutDefaults(String clauses, Type<?> type) {
+    if (clauses.startsWith("COLLATE ")) {
+      Columns.requireCollatable(type);
+    }
+    String collation = type.base().equals(TextType.NAME) ? "\"C\"" : "\"default\"";
+    return clauses
+        .replaceFirst("^COLLATE " + collation + " ?", "")
+        .replaceFirst(
+            "(^| )" + Pattern.quote(ColumnTypes.operatorClass(type.base())) + "(?= |$)", "")
+        .strip();
   }
 
   private String defaultName(QualifiedName table, SchemaStatement.CreateIndex statement) {

@@ -116,13 +116,19 @@ record Inheritance(Draft draft) {
   }
 
   private void copy(TableDefinition parent, IndexDefinition index, TableDefinition child) {
-    if (PartitionTree.copyOf(parent, index, child).isEmpty()) {
+    if (PartitionTree.copyOf(parent, index, child).isPresent()) {
+      return;
+    }
+    if (PartitionTree.attachable(parent, index, child).isEmpty()) {
       var template = new TableTemplate(draft, parent, Set.of());
       Names.key(parent, index)
           .ifPresentOrElse(
               key -> new Constraints(draft).add(child.number(), template.key(key)),
               () -> new Indexes(draft).create(template.index(index, draft.names().of(child))));
     }
+    TableDefinition indexed = draft.table(child.number());
+    IndexDefinition copy = PartitionTree.attachable(parent, index, indexed).getFirst();
+    draft.put(indexed.replacing(copy, copy));
   }
 
   private void copy(
@@ -180,7 +186,9 @@ record Inheritance(Draft draft) {
             ? was
             : trigger;
     Optional<Definition.Trigger> existing = draft.tree().copyOf(old, child);
-    if (isNew && existing.isPresent()) {
+    boolean isRenamedToOwn =
+        !old.name().equals(trigger.name()) && draft.tree().copyOf(trigger, child).isPresent();
+    if (isRenamedToOwn || (isNew && existing.isPresent() && !draft.replacesTriggers)) {
       throw Routines.duplicateTrigger(trigger.name(), child.name());
     }
     draft.put(

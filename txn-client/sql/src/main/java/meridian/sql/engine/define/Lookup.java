@@ -14,6 +14,8 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.system.SystemCatalog;
+import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.SchemaStatement.Kind;
@@ -125,6 +127,10 @@ record Lookup(Draft draft) {
     }
   }
 
+  void requireRole(String name) {
+    SessionServices.of(draft.context).requireRole(name);
+  }
+
   private void requireQualifier(List<String> name) {
     if (draft.names().local(name).size() == 2) {
       requireSchema(name.get(name.size() - 2));
@@ -133,6 +139,13 @@ record Lookup(Draft draft) {
 
   Names.Entry relation(List<String> name) {
     requireQualifier(name);
+    if (draft.names().relation(name).isEmpty()) {
+      draft.names().rejectComposite(name);
+      if (name.size() == 1 && SystemCatalog.isSystemRelation(name.getFirst())) {
+        throw SqlError.unsupported(
+            "changing the system catalog " + name.getFirst(), "name a relation of your own");
+      }
+    }
     return draft
         .names()
         .relation(name)

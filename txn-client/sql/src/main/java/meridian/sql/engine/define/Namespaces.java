@@ -28,6 +28,7 @@ record Namespaces(Draft draft) {
           SchemaStatement.CreateTrigger.class);
 
   void create(SchemaStatement.CreateSchema statement) {
+    statement.owner().ifPresent(draft.lookup()::requireRole);
     if (isFree(statement.name(), statement.ifNotExists())) {
       draft.put(new Definition.Schema(draft.nextNumber(), statement.name()));
     }

@@ -70,7 +70,7 @@ record Naming(Draft draft) {
 
   /// Returns whether no relation has a name. Otherwise it fails, or with IF NOT EXISTS, notes that.
   boolean isFree(QualifiedName name, boolean ifNotExists) {
-    boolean isFree = draft.names().relation(name).isEmpty();
+    boolean isFree = !hasRelation(name.schema(), name.name());
     if (!isFree) {
       draft.failUnless(
           ifNotExists,
@@ -126,7 +126,9 @@ record Naming(Draft draft) {
   }
 
   private boolean hasRelation(String schema, String name) {
-    return draft.names().relation(new QualifiedName(schema, name)).isPresent();
+    var full = new QualifiedName(schema, name);
+    return draft.names().relation(full).isPresent()
+        || draft.names().type(full).orElse(null) instanceof Definition.CompositeType;
   }
 
   private Set<String> constraintsIn(String schema) {

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import meridian.client.MeridianException;
 import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
@@ -96,17 +97,27 @@ final class OnlineChange {
 
   private Optional<Part.Index> addUnfilled(Definer.Step step) {
     added = Optional.empty();
-    SchemaChange change = statement.apply(step);
+    Optional<AddedIndex> index = addIndex(step, statement.apply(step), IndexDefinition::unfilled);
+    added = index.map(AddedIndex::name);
+    return index.map(AddedIndex::part);
+  }
+
+  /// An index that has been stored without its entries.
+  record AddedIndex(Part.Index part, String name) {}
+
+  /// Stores the index that a change would build, if there is one.
+  static Optional<AddedIndex> addIndex(
+      Definer.Step step, SchemaChange change, UnaryOperator<IndexDefinition> marking) {
     for (RowWork work : change.work()) {
       if (work instanceof RowWork.Build(long number, int built)) {
         TableDefinition table = change.after().table(number).orElseThrow();
         IndexDefinition index = table.index(built).orElseThrow();
-        added = Optional.of(index.name());
+
         step.define(
             step.catalog()
                 .stored()
-                .nextVersion(change.after().with(table.replacing(index, index.unfilled()))));
-        return Optional.of(new Part.Index(number, built));
+                .nextVersion(change.after().with(table.replacing(index, marking.apply(index)))));
+        return Optional.of(new AddedIndex(new Part.Index(number, built), index.name()));
       }
     }
     return Optional.empty();

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.Partitioning;
 import meridian.sql.catalog.TableDefinition;
@@ -94,7 +95,12 @@ record PartitionEdits(Draft draft) {
         .ifPresent(
             parent -> {
               TableDefinition table = draft.lookup().table(statement.partition());
-              draft.requireSettled(parent, "ALTER TABLE");
+              draft.requireUnused(parent, "ALTER TABLE");
+              if (draft.hasDeferredChecks(parent)) {
+                throw SqlError.unsupported(
+                    "attaching or detaching a partition while a partition has deferred checks",
+                    "run SET CONSTRAINTS ALL IMMEDIATE first");
+              }
               statement
                   .bound()
                   .ifPresentOrElse(
@@ -113,8 +119,9 @@ record PartitionEdits(Draft draft) {
     if (draft.tree().family(table).contains(parent)) {
       throw SqlState.DUPLICATE_TABLE.error("circular inheritance not allowed");
     }
+    List<Long> family = draft.tree().family(table).stream().map(TableDefinition::number).toList();
     for (var key : parent.constraints(ConstraintDefinition.ForeignKey.class)) {
-      if (key.parent() == table.number()) {
+      if (family.contains(key.parent())) {
         throw SqlState.FEATURE_NOT_SUPPORTED.error(
             "cannot attach table \"%s\" as a partition because it is referenced by foreign key \"%s\"",
             table.name(), Names.of(key));
@@ -211,14 +218,12 @@ record PartitionEdits(Draft draft) {
   private Partitioning.Datum datum(Expr written, Field key, boolean isRange) {
     if (written instanceof Expr.Name(_, List<String> name)) {
       if (!isRange || !(name.equals(List.of("minvalue")) || name.equals(List.of("maxvalue")))) {
-        throw SqlState.FEATURE_NOT_SUPPORTED.error(
-            "cannot use column reference in partition bound expression");
+        throw columnInBound();
       }
       return new Partitioning.Datum(name.getFirst().equals("minvalue") ? -1 : 1, Optional.empty());
     }
     Object value =
-        new RowExpression(draft.binder().expression(written, List.of(), key), List.of())
-            .evaluate(Frame.NO_ROW, draft.context);
+        new RowExpression(constant(written, key), List.of()).evaluate(Frame.NO_ROW, draft.context);
     if (value == null && isRange) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error("cannot specify NULL in range bound");
     }
@@ -226,6 +231,19 @@ record PartitionEdits(Draft draft) {
         0,
         Optional.ofNullable(value)
             .map(one -> key.type().erased().format(one, NeutralContext.INSTANCE)));
+  }
+
+  private Scalar constant(Expr written, Field key) {
+    try {
+      return draft.binder().expression(written, List.of(), key);
+    } catch (SqlError invalid) {
+      throw invalid.state().equals(SqlState.UNDEFINED_COLUMN.code()) ? columnInBound() : invalid;
+    }
+  }
+
+  private static SqlError columnInBound() {
+    return SqlState.FEATURE_NOT_SUPPORTED.error(
+        "cannot use column reference in partition bound expression");
   }
 
   /// The table keeps its copies of the indexes and constraints, but not those of the triggers.
@@ -246,11 +264,13 @@ record PartitionEdits(Draft draft) {
           .filter(key -> referenced.contains(key.parent()))
           .forEach(key -> draft.rechecked.add(new Part.Constraint(child.number(), key.name())));
     }
-    draft.put(table.with(table.partitioning().with(Optional.empty())));
+    draft.put(
+        table
+            .with(table.partitioning().with(Optional.empty()))
+            .mapIndexes(IndexDefinition::detached));
     new Drops(draft).drop(triggers, false);
   }
 
-  /// An index that is equivalent to its parent's is attached already, so this only checks that.
   void apply(SchemaStatement.AttachIndex statement) {
     Names.Entry parent = draft.lookup().relation(statement.parent(), SchemaStatement.Kind.INDEX);
     Names.Entry child = draft.lookup().relation(statement.partition());
@@ -264,12 +284,45 @@ record PartitionEdits(Draft draft) {
           "index \"%s\" is not an index on any partition of table \"%s\"",
           child.name().name(), table.name());
     }
-    if (!PartitionTree.copyOf(
-            table, parent.index().orElseThrow(), (TableDefinition) child.definition())
-        .equals(child.index())) {
-      throw SqlState.INVALID_OBJECT_DEFINITION.error(
-          "cannot attach index \"%s\" as a partition of index \"%s\"",
-          child.name().name(), parent.name().name());
+    attach(
+        table,
+        parent.index().orElseThrow(),
+        (TableDefinition) child.definition(),
+        child.index().orElseThrow());
+  }
+
+  private void attach(
+      TableDefinition parent,
+      IndexDefinition original,
+      TableDefinition child,
+      IndexDefinition index) {
+    Optional<IndexDefinition> present = PartitionTree.copyOf(parent, original, child);
+    if (present.equals(Optional.of(index))) {
+      return;
+    }
+    if (present.isPresent() || index.isAttached()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "cannot attach index \"%s\": it is attached to another index, or another is attached in its place",
+          index.name());
+    }
+    if (!index.isFilled()) {
+      throw SqlError.unsupported("attaching an invalid index", "run REINDEX first");
+    }
+    IndexDefinition attached =
+        PartitionTree.attachable(parent, original, child).stream()
+            .filter(one -> one.number() == index.number())
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    SqlState.INVALID_OBJECT_DEFINITION.error(
+                        "cannot attach index \"%s\" as a partition of index \"%s\"",
+                        index.name(), original.name()));
+    draft.put(child.replacing(index, attached));
+    if (!PartitionTree.copyOf(parent, original, draft.table(child.number()))
+        .equals(Optional.of(attached))) {
+      throw SqlError.unsupported(
+          "attaching equal indexes in another order than that of their creation",
+          "create the index again");
     }
   }
 }

@@ -58,7 +58,8 @@ record Reindex(Draft draft) {
   /// Completes a relation if it is an index that CREATE INDEX has left unfilled, and returns
   /// whether it is.
   boolean finish(Names.Entry entry) {
-    Optional<IndexDefinition> unfilled = entry.index().filter(index -> !index.isFilled());
+    Optional<IndexDefinition> unfilled =
+        entry.index().filter(index -> !index.isFilled() && !index.isAbandoned());
     unfilled.ifPresent(
         index -> {
           long table = entry.definition().number();

@@ -108,7 +108,12 @@ record Routines(Draft draft) {
   }
 
   void create(SchemaStatement.CreateTrigger statement) {
+    if (Lookup.kindOf(draft.lookup().relation(statement.table())) == SchemaStatement.Kind.VIEW
+        && !statement.source().isForEachRow()) {
+      throw SqlError.unsupported("a trigger on a view", "create it on the table");
+    }
     TableDefinition table = draft.lookup().table(statement.table());
+    draft.replacesTriggers = statement.replaces();
     TriggerSource source =
         statement
             .source()

@@ -2,9 +2,12 @@ package meridian.sql.engine.define;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.model.ErrorReason;
 import meridian.model.Limits;
+import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.Execution;
 import meridian.sql.engine.StatementResult;
@@ -20,6 +23,9 @@ import meridian.sql.syntax.Statement;
 public final class SchemaRunner {
   /// @param rest what remains to be done after the first transaction
   private record Begun(StatementResult result, Runnable rest) {}
+
+  /// The classes of SQLSTATEs that the values in a table can cause.
+  private static final Set<String> ERRORS_OF_ROWS = Set.of("22", "23", "P0");
 
   private final Statement statement;
   private final Definer definer;
@@ -38,9 +44,35 @@ public final class SchemaRunner {
     if (statement instanceof Control.OnPlacement placement) {
       return new PlacementStatements(definer).run(placement);
     }
-    Begun begun = new SchemaRunner(statement, definer).begin();
-    begun.rest().run();
-    return begun.result();
+    var runner = new SchemaRunner(statement, definer);
+    try {
+      Begun begun = runner.begin();
+      begun.rest().run();
+      return begun.result();
+    } catch (SqlError failed) {
+      if (statement instanceof SchemaStatement.CreateIndex index
+          && index.isConcurrent()
+          && !definer.isInTransaction()
+          && ERRORS_OF_ROWS.contains(failed.state().substring(0, 2))) {
+        runner.abandonIndex(failed);
+      }
+      throw failed;
+    }
+  }
+
+  /// As in PostgreSQL, an index that its rows have made fail stays as an invalid one.
+  private void abandonIndex(SqlError cause) {
+    try {
+      var _ =
+          definer.step(
+              step ->
+                  OnlineChange.addIndex(
+                      step,
+                      change(step),
+                      index -> index.unfilled().with(IndexDeclaration.Status.ABANDONED)));
+    } catch (SqlError | MeridianException failed) {
+      cause.addSuppressed(failed); // The user needs the first error more than the invalid index.
+    }
   }
 
   static BoundCatalog bound(Execution execution) {

@@ -23,6 +23,7 @@ import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.system.KeyTexts;
 import meridian.sql.engine.system.ObjectTexts;
+import meridian.sql.engine.system.Style;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.syntax.SchemaStatement;
@@ -178,7 +179,7 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
     index.computed().stream()
         .flatMap(IndexExpressions::terms)
         .forEach(term -> requireTranslated(term.sql()));
-    String sql = new KeyTexts(draft.catalog(), table).index(index, "copy", "", true);
+    String sql = new KeyTexts(draft.catalog(), table).index(index, "copy", "", Style.WRITTEN);
     var original = (CreateIndex) StatementParser.parse(sql).statement();
     return new CreateIndex(
         Optional.empty(),

@@ -42,6 +42,7 @@ record Tables(Draft draft) {
     var templates = new ArrayList<TableTemplate>();
     Optional<TableDefinition> parent =
         statement.parent().map(clause -> new PartitionEdits(draft).partitioned(clause.name()));
+    parent.ifPresent(one -> draft.requireUnused(one, "CREATE TABLE .. PARTITION OF"));
     for (TableElement element :
         parent.map(one -> inherited(one, statement.elements())).orElse(statement.elements())) {
       switch (element) {

@@ -26,7 +26,6 @@ import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.ArrayValue;
-import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
@@ -73,10 +72,7 @@ record UserTypes(Draft draft) {
   private Definition.CompositeType.Attribute attribute(TableElement.Column written) {
     Field field = new Columns(draft).field(written.name(), written.type(), written.hasCollation());
     Type<?> element = ColumnTypes.element(field.type());
-    if (element.category() == Category.PSEUDO) {
-      throw SqlState.INVALID_TABLE_DEFINITION.error(
-          "column \"%s\" has pseudo-type %s", written.name(), field.type());
-    }
+    Columns.requireConcrete(field);
     String type =
         switch (Oids.owner(draft.stored(), element.oid()).orElse(null)) {
           case null -> ColumnTypes.declared(field.type(), field.modifier());
@@ -163,7 +159,9 @@ record UserTypes(Draft draft) {
       }
     }
     draft.editAll(one -> relabeled(one, bound, statement));
-    draft.put(new Definition.EnumType(type.number(), type.name(), labels, type.orders()));
+    draft.put(
+        new Definition.EnumType(
+            type.number(), type.name(), labels, type.orders(), type.renames() + 1));
   }
 
   private static Scalar relabeled(Scalar.Column column, SchemaStatement.RenameLabel rename) {

@@ -18,6 +18,7 @@ import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Domains;
 import meridian.sql.engine.system.ObjectTexts;
+import meridian.sql.engine.system.Style;
 import meridian.sql.engine.types.Field;
 import meridian.sql.syntax.FunctionSource;
 
@@ -157,7 +158,8 @@ public record SchemaPrinter(BoundCatalog catalog) {
                         " CONSTRAINT %s %s"
                             .formatted(
                                 quoteIdent(check.name()),
-                                new ObjectTexts(catalog).check(check.condition().sql(), true)))
+                                new ObjectTexts(catalog)
+                                    .check(domain, check.condition().sql(), Style.WRITTEN)))
                 .collect(Collectors.joining()));
   }
 

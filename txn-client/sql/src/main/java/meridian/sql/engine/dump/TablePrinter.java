@@ -29,6 +29,7 @@ import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.system.KeyTexts;
 import meridian.sql.engine.system.ObjectTexts;
+import meridian.sql.engine.system.Style;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.upgrade.ColumnTrigger;
@@ -155,7 +156,7 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
     return "CONSTRAINT %s %s%s"
         .formatted(
             quoteIdent(Names.of(constraint)),
-            new KeyTexts(catalog, table).constraint(constraint, true),
+            new KeyTexts(catalog, table).constraint(constraint, Style.WRITTEN),
             isGlobal ? " USING INDEX" + IN_DEFAULT : "");
   }
 
@@ -286,7 +287,7 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
             index,
             catalog.names().indexName(table, index).orElse(index.name()),
             Placement.ByColumn.isGlobal(table, index) ? IN_DEFAULT : "",
-            true);
+            Style.WRITTEN);
   }
 
   List<String> columnComments() {
@@ -310,7 +311,7 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
       Optional<Definition.Trigger> original =
           new PartitionTree(catalog.stored()).original(table, trigger);
       if (original.isEmpty()) {
-        statements.add(new ObjectTexts(catalog).trigger(trigger, true));
+        statements.add(new ObjectTexts(catalog).trigger(trigger, Style.WRITTEN));
       }
       if (trigger.isEnabled() != original.map(Definition.Trigger::isEnabled).orElse(true)) {
         statements.add(

@@ -51,6 +51,9 @@ public sealed interface Body {
   interface Procedure extends UserDefined {
     /// The positions of the outputs among the parameters.
     List<Integer> outputs();
+
+    /// The positions of the inputs, which are all that a call in a query is matched with.
+    List<Integer> inputs();
   }
 
   /// A conversion that changes only the type, such as that from `varchar` to `text`.

@@ -3,6 +3,7 @@ package meridian.sql.engine.functions;
 import static java.util.Objects.requireNonNull;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.CharType.CHAR;
+import static meridian.sql.engine.types.IntegerType.INT2;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.ObjectNameType.REGCLASS;
@@ -33,15 +34,18 @@ import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.SystemObjects.Kind;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Tokens;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that describe the objects in the system catalogs.
 final class CatalogFunctions {
   /// PostgreSQL's number for the only encoding of a database.
   private static final int UTF8 = 6;
+
+  /// PostgreSQL's bits for the kinds of changes: 4 for UPDATE, 8 for INSERT and 16 for DELETE.
+  private static final int DELETE_EVENT = 16;
+
+  private static final int ALL_EVENTS = 28;
 
   private static final RecordType OPTION =
       RecordType.of(List.of(new Field("option_name", TEXT), new Field("option_value", TEXT)));
@@ -52,6 +56,7 @@ final class CatalogFunctions {
     declareNames(rows);
     declareDefinitions(rows);
     declareComments(rows);
+    declareUpdatability(rows);
     declareAbsentFeatures(rows);
     rows.function("pg_encoding_to_char", INT4).returns(NAME, CatalogFunctions::encoding).stable();
     rows.function("pg_char_to_encoding", NAME)
@@ -158,7 +163,15 @@ final class CatalogFunctions {
     declareText(rows, "pg_get_function_identity_arguments", Text.IDENTITY_ARGUMENTS);
     declareText(rows, "pg_get_function_result", Text.RESULT);
     rows.function("pg_get_viewdef", OID, INT4)
-        .stable(TEXT, (context, oid, _) -> text(context, Text.VIEW, oid, true));
+        .stable(
+            TEXT,
+            (context, oid, width) -> {
+              if (width != 0) {
+                throw SqlError.unsupported(
+                    "wrapping a view's text at a column", "pass TRUE instead");
+              }
+              return text(context, Text.VIEW, oid, true);
+            });
     rows.function("pg_get_viewdef", TEXT)
         .stable(
             TEXT,
@@ -174,18 +187,13 @@ final class CatalogFunctions {
             (context, oid, key, isPretty) ->
                 key == 0
                     ? text(context, Text.INDEX, oid, isPretty)
-                    : SystemObjects.of(context).indexKey(oid, key).orElse(null));
+                    : SystemObjects.of(context).indexKey(oid, key, isPretty).orElse(null));
     rows.function("pg_get_expr", NODE_TREE, OID).returns(TEXT, (text, _) -> text).stable();
     rows.function("pg_get_expr", NODE_TREE, OID, BOOL)
-        .returns(TEXT, (text, _, isPretty) -> isPretty ? withoutParentheses(text) : text)
-        .stable();
-  }
-
-  private static String withoutParentheses(String expression) {
-    var in = new Tokens(Lexer.tokens(expression));
-    return in.skipGroup() && in.isAtEnd()
-        ? expression.substring(1, expression.length() - 1)
-        : expression;
+        .stable(
+            TEXT,
+            (context, text, _, isPretty) ->
+                isPretty ? SystemObjects.of(context).pretty(text) : text);
   }
 
   private static void declareText(Rows rows, String names, Text text) {
@@ -194,6 +202,26 @@ final class CatalogFunctions {
 
   private static @Nullable String text(Context context, Text text, int oid, boolean isPretty) {
     return SystemObjects.of(context).text(text, oid, isPretty).orElse(null);
+  }
+
+  /// Views have no triggers, so the last argument makes no difference.
+  private static void declareUpdatability(Rows rows) {
+    rows.function("pg_relation_is_updatable", REGCLASS, BOOL)
+        .stable(
+            INT4,
+            (context, relation, _) ->
+                SystemObjects.of(context)
+                    .assignableColumns(relation)
+                    .map(columns -> columns.isEmpty() ? DELETE_EVENT : ALL_EVENTS)
+                    .orElse(0));
+    rows.function("pg_column_is_updatable", REGCLASS, INT2, BOOL)
+        .stable(
+            BOOL,
+            (context, relation, column, _) ->
+                SystemObjects.of(context)
+                    .assignableColumns(relation)
+                    .orElse(List.of())
+                    .contains((int) column));
   }
 
   private static void declareComments(Rows rows) {

@@ -75,6 +75,9 @@ public final class FromJson {
   /// Returns the fields of a record type, which only a value may know.
   public static List<Field> fields(Type<?> type, @Nullable RecordValue value) {
     if (!(type instanceof RecordType record)) {
+      if (type.base() instanceof RecordType) {
+        throw SqlError.unsupported("populating a value of the domain " + type, "use its base type");
+      }
       throw SqlState.DATATYPE_MISMATCH.error("the first argument must be a row type, not %s", type);
     }
     return value != null

@@ -160,6 +160,7 @@ public final class RestoredTable {
             table.placesUsed(),
             table.indexes().stream()
                 .map(one -> one.named(names.apply(moved.apply(one.name()))))
+                .map(IndexDefinition::detached)
                 .toList(),
             table.indexesUsed(),
             table.constraints().stream().map(one -> renamed(one, names, number)).toList(),

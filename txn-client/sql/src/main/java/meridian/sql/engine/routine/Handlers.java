@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.SqlError.Part;
 import meridian.sql.syntax.Token;
@@ -101,6 +102,10 @@ record Handlers(BlockParser blocks) {
         in.list(
             () -> {
               Target target = Target.of(blocks.source().path(), names);
+              if (target.isWholeRow()) {
+                throw SqlState.SYNTAX_ERROR.error(
+                    "\"%s\" is not a scalar variable", target.variable().name());
+              }
               in.expectAny("=", ":=");
               Function<Activation, Constant> item = item(isStacked);
               return Step.of(call -> target.assign(call, item.apply(call)));

@@ -95,6 +95,13 @@ final class SqlFunction {
         && Binder.isAssignable(columns.getFirst().type(), signature.result())) {
       return true;
     }
+    if (columns.size() == 1
+        && signature.result().equals(RECORD)
+        && columns.getFirst().type().base() instanceof RecordType
+        && fields.filter(all -> all.size() > 1).isPresent()) {
+      throw SqlError.unsupported(
+          "returning the OUT parameters as one row value", "select them as columns");
+    }
     if (fields.isEmpty() || fields.get().size() != columns.size()) {
       throw mismatch(
           signature,

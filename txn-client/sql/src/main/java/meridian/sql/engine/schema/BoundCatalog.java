@@ -12,6 +12,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.catalog.Table;
@@ -162,6 +163,9 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
 
   @Override
   public Optional<Table> table(List<String> name) {
+    if (names.relation(name).isEmpty()) {
+      names.rejectComposite(name);
+    }
     return names
         .relation(name)
         .flatMap(
@@ -194,7 +198,19 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
   }
 
   public Table table(TableDefinition table) {
-    return cached(tables, table, () -> provider.table(description(table)));
+    return cached(
+        tables,
+        table,
+        () -> {
+          if (Temporary.hasOldLabels(stored(), table)) {
+            throw SqlError.unsupported(
+                "using the temporary table "
+                    + names.of(table).name()
+                    + " after another session has renamed a label of its enum",
+                "drop the table, and create it again");
+          }
+          return provider.table(description(table));
+        });
   }
 
   public TableDescription description(TableDefinition table) {

@@ -156,6 +156,14 @@ public final class Names {
     return candidates(name, true).flatMap(one -> relation(one).stream()).findFirst();
   }
 
+  /// Fails if a name that no relation has is that of a composite type, which PostgreSQL counts
+  /// among the relations.
+  public void rejectComposite(List<String> name) {
+    if (type(name).orElse(null) instanceof Definition.CompositeType) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is a composite type", name.getLast());
+    }
+  }
+
   /// Returns an enum, a domain, or the table or view whose rows have a type.
   public Optional<Definition> type(QualifiedName name) {
     if (!types.containsKey(name)) {

@@ -116,6 +116,10 @@ public record Normalizer(BoundCatalog catalog, Context context) {
           .map(Names.Entry::definition)
           .ifPresent(
               relation -> {
+                if (relation instanceof Definition.Sequence) {
+                  throw SqlError.unsupported(
+                      "reading a sequence in a definition", "read pg_sequences");
+                }
                 relations.put(relation.number(), StoredQuery.columns(relation));
                 text.replaceName(
                     Meanings.start(text, written),

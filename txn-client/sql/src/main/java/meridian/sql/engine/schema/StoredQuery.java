@@ -26,7 +26,7 @@ public record StoredQuery(Map<Long, List<Column>> relations, String sql) {
   public record Column(int place, String name) {}
 
   /// Returns the present columns of a table or a view.
-  static List<Column> columns(Definition relation) {
+  public static List<Column> columns(Definition relation) {
     if (relation instanceof TableDefinition table) {
       return table.visibleColumns().stream()
           .map(one -> new Column(one.place(), one.name()))

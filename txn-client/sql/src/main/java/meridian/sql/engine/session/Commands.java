@@ -214,7 +214,7 @@ final class Commands {
       portal.close();
       throw failed;
     }
-    cursors.add(written.name(), portal, written.isHeld(), transactions.block().isPresent());
+    cursors.declare(written.name(), portal, written.isHeld(), transactions.block().isPresent());
   }
 
   private void discardAll() {

@@ -46,6 +46,7 @@ record Copy(CopyOptions options, ClientEncoding valueEncoding, ClientEncoding li
             List.of(table),
             Optional.empty(),
             List.of(),
+            List.of(),
             Optional.empty(),
             Map.of());
     return new Request.Data(

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Memory;
@@ -33,6 +34,10 @@ public final class Cursors {
 
   /// The cursors that are neither before their first row nor after their last.
   private final Set<Portal> onRow = new HashSet<>();
+
+  /// The cursors from DECLARE that would still need their tables in PostgreSQL, which stores the
+  /// rows of a held one at the commit.
+  private final Set<Portal> reading = new HashSet<>();
 
   /// The portals that the running statement has moved.
   private final List<Portal> advanced = new ArrayList<>();
@@ -99,7 +104,27 @@ public final class Cursors {
         () -> {
           byName.remove(name);
           onRow.remove(portal);
+          reading.remove(portal);
         });
+  }
+
+  /// Like [#add], for DECLARE.
+  void declare(String name, Portal portal, boolean isHeld, boolean isInBlock) {
+    add(name, portal, isHeld, isInBlock);
+    if (isInBlock) {
+      reading.add(portal);
+    }
+  }
+
+  /// Whether a cursor reads a table, or a table of which that is a partition.
+  boolean reads(long table, Catalog catalog) {
+    return !reading.isEmpty()
+        && (reading.stream().anyMatch(portal -> portal.binding().statement().uses(table))
+            || catalog
+                .table(table)
+                .flatMap(one -> one.partitioning().parent())
+                .filter(parent -> reads(parent, catalog))
+                .isPresent());
   }
 
   Optional<List<Field>> fields(String name) {
@@ -164,6 +189,7 @@ public final class Cursors {
   void endTransaction(boolean hasCommitted) {
     closeIf(cursor -> !cursor.isHeld() || (!hasCommitted && cursor.serial() > serialCommitted));
     serialCommitted = serial;
+    reading.clear();
     advanced.removeIf(Portal::isClosed);
   }
 

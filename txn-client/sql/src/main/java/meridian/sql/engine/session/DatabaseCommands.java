@@ -34,7 +34,8 @@ record DatabaseCommands(Utilities.Host host) {
           "NOTICE",
           new SqlError("00000", "database \"" + statement.name() + "\" does not exist, skipping"));
     }
-    if (statement instanceof Control.AlterDatabase(String name, var to) && name.equals(ownName)) {
+    if (statement instanceof Control.AlterDatabase(String name, var to, _)
+        && name.equals(ownName)) {
       to.ifPresent(environment::renameDatabase);
     }
     if (statement instanceof Control.CreateDatabase create) {
@@ -74,11 +75,13 @@ record DatabaseCommands(Utilities.Host host) {
   private boolean apply(Control.OnDatabase statement, Transaction tx) {
     Optional<DatabaseId> found = Databases.find(tx, statement.name());
     switch (statement) {
-      case Control.CreateDatabase(String name, _) -> {
+      case Control.CreateDatabase(String name, _, Optional<String> owner) -> {
+        owner.ifPresent(role -> Roles.require(host.environment(), role));
         requireFree(tx, name);
         Databases.create(tx, name, host.database().epoch().number());
       }
-      case Control.AlterDatabase(String name, Optional<String> to) -> {
+      case Control.AlterDatabase(String name, Optional<String> to, Optional<String> owner) -> {
+        owner.ifPresent(role -> Roles.require(host.environment(), role));
         DatabaseId database = found.orElseThrow(() -> unknown(name));
         if (to.isPresent()) {
           requireFree(tx, to.get());

@@ -51,6 +51,7 @@ final class Environment {
   final Database kv;
   final Session.Options options;
   final Settings settings;
+  final Cursors cursors;
   final Cancellation cancellation = new Cancellation();
   final Steps steps = new Steps(cancellation::check);
   final RoundTripReport roundTrips = new RoundTripReport();
@@ -109,6 +110,7 @@ final class Environment {
     this.options = options;
     this.databaseName = options.databaseName();
     this.settings = new Settings(options.user(), this::requireTablespace);
+    this.cursors = new Cursors(options.quota());
     this.locks = new AdvisoryLocks(kv);
     this.listener = new Listener(kv, options.database());
     this.statistics = new Statistics(connection);

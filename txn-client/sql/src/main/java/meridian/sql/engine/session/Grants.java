@@ -104,6 +104,19 @@ record Grants(Database kv, Planning context) {
       }
     }
     send(grant.grantee(), changes);
+    if (!grant.isRevoke() && grant.target() instanceof Grant.Target.Named named) {
+      named.names().forEach(this::warnIfPartitioned);
+    }
+  }
+
+  /// The servers see only keys, and a partitioned table has none of its own.
+  private void warnIfPartitioned(List<String> name) {
+    if (Relations.require(name, context).definition() instanceof TableDefinition table
+        && table.isPartitioned()) {
+      context.environment.warn(
+          "the privilege on %s is granted on its present partitions: the user can name them directly, and a later partition needs another GRANT"
+              .formatted(name.getLast()));
+    }
   }
 
   /// Lists the effective privileges of a user or role.

@@ -71,6 +71,11 @@ public final class Prepared {
     return request instanceof Request.CopyIn;
   }
 
+  /// Whether its last plan names a table, directly or through a view.
+  boolean uses(long table) {
+    return plan != null && plan.query().uses(table);
+  }
+
   long bytes() {
     return source.bytes();
   }

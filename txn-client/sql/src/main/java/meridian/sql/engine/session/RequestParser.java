@@ -134,9 +134,13 @@ final class RequestParser {
 
   private Request.Data data(int to) {
     int at = in.offset();
+    boolean isSelect = in.is("SELECT");
     if (shared(in.index(), to) instanceof Request.Data data
         && !(data.parsed().statement() instanceof Statement.Call)) {
       return data;
+    }
+    if (isSelect) {
+      throw SqlError.unsupported("SELECT INTO in this place", "use CREATE TABLE ... AS").at(at);
     }
     throw SqlState.SYNTAX_ERROR.error("syntax error: expected a query or a change").at(at);
   }

@@ -130,6 +130,12 @@ final class Running extends Planning implements Definer.Step {
     return new Running(environment, state, command, writer, portal);
   }
 
+  @Override
+  public boolean isInUse(long table) {
+    return portal.binding().statement().uses(table)
+        || environment.cursors.reads(table, state.catalog);
+  }
+
   boolean isIn(Portal other) {
     return portal.equals(other);
   }

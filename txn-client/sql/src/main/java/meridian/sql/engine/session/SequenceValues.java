@@ -166,7 +166,7 @@ record SequenceValues(
   }
 
   private Definition.Sequence changeable(long number, String function) {
-    if (storage.isReadOnly()) {
+    if (storage.isReadOnly() && !Temporary.has(number)) {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "cannot execute %s() in a read-only transaction", function);
     }

@@ -242,6 +242,11 @@ final class Services implements SessionServices {
     }
   }
 
+  @Override
+  public void requireRole(String name) {
+    Roles.require(environment, name);
+  }
+
   private UserRights rights(String user, Catalog catalog) {
     return environment.rights.compute(
         user,

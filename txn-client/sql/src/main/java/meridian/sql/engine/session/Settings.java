@@ -23,6 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of a session's run-time parameters. A rollback undoes their changes.
 final class Settings {
+  /// The parameters that would change the results of PL/pgSQL, with the spellings of their
+  /// defaults.
+  private static final Map<String, String> PLPGSQL =
+      Map.of(
+          "plpgsql.check_asserts", "(?i)on|true|yes|1",
+          "plpgsql.extra_errors", "(?i)none",
+          "plpgsql.variable_conflict", "(?i)error");
+
   /// See [Session#assumeText]. No statement changes it.
   boolean assumesText;
 
@@ -204,6 +212,9 @@ final class Settings {
     String key = Ascii.toLowerCase(name);
     Optional<Setting> known = Setting.of(key);
     if (known.isEmpty()) {
+      if (PLPGSQL.containsKey(key) && !value.isEmpty() && !value.matches(PLPGSQL.get(key))) {
+        throw SqlError.unsupported("changing the parameter " + key, "leave it at its default");
+      }
       defineCustom(name, key);
       return value;
     }

@@ -51,7 +51,7 @@ final class Transactions {
   Transactions(Environment environment) {
     this.environment = environment;
     this.autocommit = new Autocommit(environment);
-    this.cursors = new Cursors(environment.options.quota());
+    this.cursors = environment.cursors;
   }
 
   Optional<Block> block() {

@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.types.ArrayType;
@@ -27,7 +29,8 @@ final class Contents {
 
   private final Map<String, List<Row>> tables = new HashMap<>();
   private final Map<Key, Printable> texts = new HashMap<>();
-  private final Map<Integer, List<String>> indexKeys = new HashMap<>();
+  private final Map<Integer, Function<Boolean, List<String>>> indexKeys = new HashMap<>();
+  private final Map<String, Supplier<String>> prettyTexts = new HashMap<>();
 
   /// By table and column, the rows that have each value. It is built when it is first searched, and
   /// catches up with the rows that have been added since.
@@ -85,12 +88,21 @@ final class Contents {
     return Optional.ofNullable(texts.get(new Key(text, oid))).map(found -> found.print(isPretty));
   }
 
-  void defineKeys(int index, List<String> keys) {
+  /// @param keys gives the pretty or the explicit texts
+  void defineKeys(int index, Function<Boolean, List<String>> keys) {
     indexKeys.put(index, keys);
   }
 
-  Optional<List<String>> keys(int index) {
-    return Optional.ofNullable(indexKeys.get(index));
+  Optional<List<String>> keys(int index, boolean isPretty) {
+    return Optional.ofNullable(indexKeys.get(index)).map(keys -> keys.apply(isPretty));
+  }
+
+  void definePretty(String explicit, Supplier<String> pretty) {
+    prettyTexts.put(explicit, pretty);
+  }
+
+  String pretty(String explicit) {
+    return prettyTexts.getOrDefault(explicit, () -> explicit).get();
   }
 
   Row relation(int oid, int schema, String name, String kind) {

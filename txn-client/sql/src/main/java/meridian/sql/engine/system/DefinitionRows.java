@@ -3,6 +3,7 @@ package meridian.sql.engine.system;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.TableDefinition;
@@ -65,16 +66,13 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
         && catalog.names().searchPath().stream().allMatch(Set.of("", "pg_catalog")::contains);
   }
 
-  /// Prints a stored expression, and makes `owner` depend on the objects that it names.
-  String expression(String stored, Row owner) {
+  /// Returns the `pg_node_tree` of a stored expression, which here is its explicit text. It makes
+  /// `owner` depend on the objects that the expression names.
+  String expression(String stored, Supplier<List<RecordType>> read, Row owner) {
     addDependencies(stored, owner);
-    return catalog.printer().expression(stored);
-  }
-
-  /// Like [#expression], for a default or a generated column.
-  String value(String stored, Row owner) {
-    addDependencies(stored, owner);
-    return texts().value(stored);
+    String text = texts().expression(stored, read, Style.EXPLICIT);
+    rows.definePretty(text, () -> texts().expression(stored, read, Style.PRETTY));
+    return text;
   }
 
   void addDependencies(String stored, Row owner) {
@@ -98,9 +96,8 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
   }
 
   /// Makes a row of `pg_constraint` that of a check.
-  void check(Row row, String stored) {
-    String condition = expression(stored, row);
-    row.set("contype", "c").set("conbin", "(" + condition + ")").set("connoinherit", false);
+  void check(Row row, String stored, Supplier<List<RecordType>> read) {
+    row.set("contype", "c").set("conbin", expression(stored, read, row)).set("connoinherit", false);
   }
 
   /// Adds the type of a definition, and its array type.
@@ -212,14 +209,17 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     arrayType(type);
     domain
         .initial()
-        .map(term -> value(term.sql(), type))
+        .map(term -> expression(term.sql(), List::of, type))
         .ifPresent(text -> type.set("typdefault", text).set("typdefaultbin", text));
     int oid = type.oid();
     for (Definition.Domain.Check check : domain.checks()) {
       Row row = rows.constraint(++oid, schemaOf(domain), check.name()).set("contypid", type.oid());
       String condition = check.condition().sql();
-      check(row, condition);
-      rows.define(Text.CONSTRAINT, row.oid(), isPretty -> texts().check(condition, isPretty));
+      check(row, condition, texts().rows(domain));
+      rows.define(
+          Text.CONSTRAINT,
+          row.oid(),
+          isPretty -> texts().check(domain, condition, Style.of(isPretty)));
       rows.dependency(row, "a", "pg_type", type.oid());
     }
   }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.Temporary;
+import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Oids;
@@ -117,9 +118,14 @@ final class Descriptions implements SystemObjects {
   }
 
   @Override
-  public Optional<String> indexKey(int index, int key) {
+  public String pretty(String expression) {
+    return contents().pretty(expression);
+  }
+
+  @Override
+  public Optional<String> indexKey(int index, int key, boolean isPretty) {
     return contents()
-        .keys(index)
+        .keys(index, isPretty)
         .map(keys -> key > 0 && key <= keys.size() ? keys.get(key - 1) : "");
   }
 
@@ -182,6 +188,29 @@ final class Descriptions implements SystemObjects {
                     .findFirst())
         .map(Optional::orElseThrow)
         .toList();
+  }
+
+  @Override
+  public Optional<List<Integer>> assignableColumns(int relation) {
+    String kind = contents().find("pg_class", relation).map(row -> row.text("relkind")).orElse("");
+    if (kind.equals("r") || kind.equals("p")) {
+      return Optional.of(
+          contents().with("pg_attribute", "attrelid", relation).stream()
+              .map(row -> row.number("attnum"))
+              .toList());
+    }
+    if (!kind.equals("v")
+        || !(Oids.owner(catalog.stored(), relation).orElse(null) instanceof ViewDefinition view)) {
+      return Optional.empty();
+    }
+    try {
+      return catalog
+          .storedBinder()
+          .assignableColumns(catalog.view(view))
+          .map(positions -> positions.stream().map(position -> position + 1).toList());
+    } catch (SqlError _) {
+      return Optional.empty(); // A view that cannot be bound must not hide the others.
+    }
   }
 
   @Override

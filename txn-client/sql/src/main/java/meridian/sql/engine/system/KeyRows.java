@@ -76,7 +76,10 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
               .set("condeferred", constraint.timing() == ConstraintTiming.DEFERRED);
       rows().dependency(row, "a", "pg_class", relation.oid());
       rows()
-          .define(Text.CONSTRAINT, row.oid(), isPretty -> texts().constraint(constraint, isPretty));
+          .define(
+              Text.CONSTRAINT,
+              row.oid(),
+              isPretty -> texts().constraint(constraint, Style.of(isPretty)));
       switch (constraint) {
         case Check check -> check(row, check);
         case Unique key -> unique(row, key);
@@ -98,12 +101,12 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
   private Key key(ColumnDefinition column) {
     return new Key(
         Identifiers.quoteIdent(column.name()),
-        number(table, column),
+        table.columnNumber(column),
         definitions.catalog().field(column));
   }
 
   private Key key(IndexExpressions.Term term, Row index) {
-    String text = definitions.expression(term.sql(), index);
+    String text = expression(term.sql(), index);
     return table.visibleColumns().stream()
         .filter(column -> Identifiers.quoteIdent(column.name()).equals(text))
         .findFirst()
@@ -111,9 +114,13 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .orElseGet(
             () ->
                 new Key(
-                    texts().key(term),
+                    text,
                     0,
                     new Field(KeyTexts.calledFunction(text).orElse("expr"), typeOf(term))));
+  }
+
+  private String expression(String stored, Row owner) {
+    return definitions.expression(stored, definitions.texts().rows(table), owner);
   }
 
   /// A table whose expressions cannot be bound is still listed, so that it can be repaired.
@@ -150,6 +157,15 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
             .map(all -> all.keys().stream().map(term -> key(term, own)).toList())
             .orElseGet(() -> index.places().stream().map(table::columnAt).map(this::key).toList());
     List<Row> attributes = keys.stream().map(key -> rows().attribute(own, key.field())).toList();
+    for (int i = 0; i < keys.size(); i++) {
+      Row attribute = attributes.get(i);
+      shown
+          .collation(i)
+          .ifPresent(
+              collation ->
+                  attribute.set(
+                      "attcollation", rows().only("pg_collation", "collname", collation).oid()));
+    }
     List<Key> included = shown.included().stream().map(table::columnAt).map(this::key).toList();
     included.forEach(key -> rows().attribute(own, key.field()));
     boolean isUnique = table.shownKind(index) != IndexDefinition.Kind.PLAIN;
@@ -164,6 +180,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
             .set("indisprimary", table.shownKind(index) == IndexDefinition.Kind.PRIMARY)
             .set("indimmediate", table.shownKind(index) == index.kind())
             .set("indnullsnotdistinct", index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL)
+            .set("indisready", !index.isAbandoned())
             .set("indisvalid", index.isFilled() && !SchemaChangeGuards.isGuard(name))
             .set(
                 "indkey", Stream.concat(keys.stream(), included.stream()).map(Key::column).toList())
@@ -187,16 +204,18 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         index
             .computed()
             .flatMap(IndexExpressions::predicate)
-            .map(term -> definitions.expression(term.sql(), own));
-    predicate.ifPresent(text -> row.set("indpred", "(" + text + ")"));
+            .map(term -> expression(term.sql(), own));
+    predicate.ifPresent(text -> row.set("indpred", text));
     keys.stream()
         .filter(key -> key.column() == 0)
         .map(Key::text)
         .reduce((a, b) -> a + ", " + b)
         .ifPresent(text -> row.set("indexprs", text));
 
-    rows().defineKeys(own.oid(), texts().keys(index));
-    rows().define(Text.INDEX, own.oid(), isPretty -> texts().index(index, name, "", isPretty));
+    rows().defineKeys(own.oid(), isPretty -> texts().keys(index, Style.of(isPretty)));
+    rows()
+        .define(
+            Text.INDEX, own.oid(), isPretty -> texts().index(index, name, "", Style.of(isPretty)));
   }
 
   private int operatorClass(Type<?> type, String declared) {
@@ -213,11 +232,11 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
 
   private void check(Row row, Check check) {
     relation.set("relchecks", relation.number("relchecks") + 1);
-    definitions.check(row, check.expression());
+    definitions.check(row, check.expression(), definitions.texts().rows(table));
     List<Integer> columns =
         table.visibleColumns().stream()
             .filter(column -> StoredTexts.reads(check.expression(), column.name()))
-            .map(column -> number(table, column))
+            .map(column -> table.columnNumber(column))
             .toList();
     if (!columns.isEmpty()) {
       row.set("conkey", columns);
@@ -276,10 +295,6 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
   }
 
   private static List<Integer> numbers(TableDefinition table, List<Integer> places) {
-    return places.stream().map(place -> number(table, table.columnAt(place))).toList();
-  }
-
-  private static int number(TableDefinition table, ColumnDefinition column) {
-    return table.visibleColumns().indexOf(column) + 1;
+    return places.stream().map(place -> table.columnNumber(table.columnAt(place))).toList();
   }
 }

@@ -15,41 +15,34 @@ import meridian.sql.catalog.Partitioning;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.TableRules;
-import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.PartitionClause;
-import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
 
-/// Prints the indexes and constraints of one table, for the system catalogs and for dumps. A text
-/// that is not *pretty* has PostgreSQL's extra parentheses.
+/// Prints the indexes and constraints of one table, for the system catalogs and for dumps.
 public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
   /// Returns the CREATE INDEX statement.
   ///
   /// @param options the clauses before WHERE, each after a blank
-  public String index(IndexDefinition index, String name, String options, boolean isPretty) {
+  public String index(IndexDefinition index, String name, String options, Style style) {
     return "CREATE %sINDEX %s ON %s USING %s (%s)%s%s%s"
         .formatted(
             table.shownKind(index) == IndexDefinition.Kind.PLAIN ? "" : "UNIQUE ",
             Identifiers.quoteIdent(name),
-            isPretty
+            style != Style.EXPLICIT
                 ? catalog.printer().name(table)
                 : (table.isPartitioned() ? "ONLY " : "")
                     + new ObjectTexts(catalog).qualified(table),
             method(index),
-            index
-                .shown()
-                .keyList(
-                    isPretty ? keys(index) : keys(index).stream().map(KeyTexts::explicit).toList()),
+            index.shown().keyList(keys(index, style)),
             included(index) + nulls(index),
             options,
             index
                 .computed()
                 .flatMap(IndexExpressions::predicate)
-                .map(term -> catalog.printer().expression(term.sql()))
-                .map((isPretty ? " WHERE %s" : " WHERE (%s)")::formatted)
+                .map(term -> " WHERE " + expression(term.sql(), style))
                 .orElse(""));
   }
 
@@ -57,9 +50,7 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
   public String partitionKey() {
     Partitioning.Key key = table.partitioning().key().orElseThrow();
     return key.terms().stream()
-        .map(IndexExpressions.Term::new)
-        .map(this::key)
-        .map(KeyTexts::explicit)
+        .map(sql -> key(new IndexExpressions.Term(sql), Style.EXPLICIT))
         .collect(Collectors.joining(", ", key.strategy() + " (", ")"));
   }
 
@@ -120,30 +111,24 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
     return index.shown().method().isEmpty() ? "btree" : index.shown().method();
   }
 
-  List<String> keys(IndexDefinition index) {
+  List<String> keys(IndexDefinition index, Style style) {
     return index
         .computed()
-        .map(all -> all.keys().stream().map(this::key).toList())
+        .map(all -> all.keys().stream().map(term -> key(term, style)).toList())
         .orElseGet(
             () -> table.columnNames(index.places()).stream().map(Identifiers::quoteIdent).toList());
   }
 
-  String key(IndexExpressions.Term term) {
-    String text = catalog.printer().expression(term.sql());
+  private String expression(String stored, Style style) {
+    var texts = new ObjectTexts(catalog);
+    return texts.expression(stored, texts.rows(table), style);
+  }
+
+  String key(IndexExpressions.Term term, Style style) {
+    String text = expression(term.sql(), style);
     boolean isColumn =
         table.columns().stream().anyMatch(one -> Identifiers.quoteIdent(one.name()).equals(text));
     return isColumn || calledFunction(text).isPresent() ? text : "(" + text + ")";
-  }
-
-  /// PostgreSQL puts an operation in parentheses of its own, within those of the key.
-  private static String explicit(String key) {
-    if (!key.startsWith("(")) {
-      return key;
-    }
-    return switch (StatementParser.expression(key)) {
-      case Expr.Infix _, Expr.Prefix _, Expr.Logical _, Expr.Test _ -> "(" + key + ")";
-      default -> key;
-    };
   }
 
   /// An expression that is one call needs no parentheses in an index, and gives its key a name.
@@ -156,10 +141,10 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
   }
 
   /// Returns a constraint without its name.
-  public String constraint(ConstraintDefinition constraint, boolean isPretty) {
+  public String constraint(ConstraintDefinition constraint, Style style) {
     return switch (constraint) {
       case Check check ->
-          new ObjectTexts(catalog).check(check.expression(), isPretty) + check.attributes();
+          "CHECK (" + expression(check.expression(), style) + ")" + check.attributes();
       case Unique key ->
           (key.isPrimary()
                   ? "PRIMARY KEY"

@@ -1,31 +1,32 @@
 package meridian.sql.engine.system;
 
-import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
-import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.catalog.View;
+import meridian.sql.engine.deparse.Deparser;
 import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.Domains;
 import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.IntegerType;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
-import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 
-/// Prints views, functions, triggers and types, for the system catalogs and for dumps. A text that
-/// is not *pretty* has PostgreSQL's extra parentheses.
+/// Prints views, functions, triggers and types, for the system catalogs and for dumps.
 public record ObjectTexts(BoundCatalog catalog) {
   /// Returns the name of a relation, a type or a function with its schema.
   public String qualified(Definition definition) {
@@ -33,34 +34,29 @@ public record ObjectTexts(BoundCatalog catalog) {
     return Identifiers.quoteIdent(name.schema()) + "." + Identifiers.quoteIdent(name.name());
   }
 
-  public String check(String stored, boolean isPretty) {
-    return (isPretty ? "CHECK (%s)" : "CHECK ((%s))")
-        .formatted(catalog.printer().expression(stored));
+  public String check(Definition.Domain domain, String stored, Style style) {
+    return "CHECK (" + expression(stored, rows(domain), style) + ")";
   }
 
-  /// Returns a default or a generated column. Frameworks recognize a constant by its form.
-  String value(String stored) {
-    String text = catalog.printer().expression(stored);
-    if (!StoredSql.isCurrent(stored)) {
-      return text;
-    }
-    if (text.matches("-[0-9]+(\\.[0-9]*)?")) {
-      int bits = text.contains(".") ? Long.SIZE : new BigInteger(text).bitLength();
-      return "'%s'::%s"
-          .formatted(
-              text, bits < Integer.SIZE ? "integer" : bits < Long.SIZE ? "bigint" : "numeric");
-    }
-    return switch (StatementParser.expression(text)) {
-      case Expr.Prefix _,
-          Expr.Infix _,
-          Expr.Logical _,
-          Expr.Test _,
-          Expr.Between _,
-          Expr.In _,
-          Expr.Quantified _ ->
-          "(" + text + ")";
-      default -> text;
-    };
+  Supplier<List<RecordType>> rows(Definition.Domain domain) {
+    return () -> List.of(Domains.value(Domains.base(catalog, domain)));
+  }
+
+  Supplier<List<RecordType>> rows(TableDefinition table) {
+    return () -> List.of(TableRules.row(catalog.description(table)));
+  }
+
+  Supplier<List<RecordType>> oldAndNew(TableDefinition table) {
+    return () -> TableRules.oldAndNew(catalog.description(table));
+  }
+
+  /// Prints an expression over some rows. One that cannot be bound is printed as it is written.
+  String expression(String stored, Supplier<List<RecordType>> rows, Style style) {
+    Optional<String> text =
+        style == Style.WRITTEN
+            ? Optional.empty()
+            : new Deparser(catalog).expression(stored, rows, style == Style.PRETTY);
+    return text.orElseGet(() -> catalog.printer().expression(stored));
   }
 
   /// A sequence's type is not stored, but its bounds show it.
@@ -77,7 +73,13 @@ public record ObjectTexts(BoundCatalog catalog) {
     return "nextval(" + Token.literal(catalog.printer().name(sequence)) + "::regclass)";
   }
 
-  /// Returns a view's query, which gives the columns their names.
+  /// Returns a view's query as `pg_get_viewdef` does.
+  String definition(ViewDefinition view, boolean isPretty) {
+    return new Deparser(catalog).view(view, isPretty).orElseGet(() -> " " + query(view)) + ";";
+  }
+
+  /// Returns a view's query as the user has written it, except that it gives the columns their
+  /// names.
   public String query(ViewDefinition view) {
     String query = catalog.printer().view(view);
     View bound = catalog.view(view);
@@ -108,14 +110,13 @@ public record ObjectTexts(BoundCatalog catalog) {
   }
 
   /// Returns the CREATE TRIGGER statement.
-  public String trigger(Definition.Trigger trigger, boolean isPretty) {
+  public String trigger(Definition.Trigger trigger, Style style) {
     TableDefinition table = catalog.stored().table(trigger.table()).orElseThrow();
     return trigger
         .source()
-        .mapCondition(catalog.printer()::expression)
-        .mapCondition(text -> isPretty ? text : "(" + text + ")")
+        .mapCondition(stored -> expression(stored, oldAndNew(table), style))
         .sql(
-            isPretty ? catalog.printer().name(table) : qualified(table),
+            style == Style.EXPLICIT ? qualified(table) : catalog.printer().name(table),
             catalog.printer().name(catalog.stored().get(trigger.function())));
   }
 }

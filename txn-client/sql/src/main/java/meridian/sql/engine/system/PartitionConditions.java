@@ -49,7 +49,7 @@ record PartitionConditions(BoundCatalog catalog) {
     List<String> keys =
         parent.partitioning().terms().stream()
             .map(IndexExpressions.Term::new)
-            .map(new KeyTexts(catalog, parent)::key)
+            .map(term -> new KeyTexts(catalog, parent).key(term, Style.WRITTEN))
             .toList();
     return switch (parent.partitioning().key().orElseThrow().strategy()) {
       case LIST -> list(keys.getFirst(), data);

@@ -52,7 +52,11 @@ record PartitionRows(DefinitionRows definitions) {
             "partattrs",
             new PartitionBounds(definitions.catalog(), table)
                 .terms().stream()
-                    .map(term -> term instanceof Scalar.Column column ? column.id() + 1 : 0)
+                    .map(
+                        term ->
+                            term instanceof Scalar.Column column
+                                ? table.columnNumber(column.id())
+                                : 0)
                     .toList());
     key.terms().forEach(sql -> definitions.addDependencies(sql, relation));
     rows()
@@ -78,8 +82,8 @@ record PartitionRows(DefinitionRows definitions) {
             "a",
             "pg_class",
             Oids.of(parent));
-    rows()
-        .with("pg_attribute", "attrelid", oid)
+    rows().with("pg_attribute", "attrelid", oid).stream()
+        .filter(row -> row.get("attisdropped").equals(false))
         .forEach(row -> row.set("attislocal", false).set("attinhcount", 1));
     for (IndexDefinition index : PartitionTree.indexes(table)) {
       tree.original(table, index)

@@ -21,6 +21,7 @@ import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.SequenceTable;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
@@ -123,7 +124,8 @@ final class RelationRows {
     Row rule = rows.add("pg_rewrite").set("oid", relation.oid()).set("ev_class", relation.oid());
     rows.dependency(rule, "i", "pg_class", relation.oid());
     definitions.addDependencies(view.query(), rule);
-    rows.define(Text.VIEW, relation.oid(), _ -> " " + definitions.texts().query(view) + ";");
+    rows.define(
+        Text.VIEW, relation.oid(), isPretty -> definitions.texts().definition(view, isPretty));
     String name =
         Identifiers.quoteIdent(
                 rows.only("pg_namespace", "oid", relation.get("relnamespace")).text("nspname"))
@@ -132,9 +134,15 @@ final class RelationRows {
     rows.define(
         Text.RULE,
         rule.oid(),
-        _ ->
-            "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO %s DO INSTEAD  %s;"
-                .formatted(name, definitions.texts().query(view)));
+        isPretty ->
+            "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO %s DO INSTEAD %s"
+                .formatted(
+                    isPretty
+                        ? catalog
+                            .printer()
+                            .name(Oids.owner(catalog.stored(), relation.oid()).orElseThrow())
+                        : name,
+                    definitions.texts().definition(view, isPretty)));
   }
 
   private Row table(TableDefinition table) {
@@ -154,9 +162,24 @@ final class RelationRows {
           .set("relispopulated", table.contents() == TableDefinition.Contents.MATERIALIZED);
       rule(relation, MaterializedViews.query(catalog.stored(), table));
     }
-    table.visibleColumns().forEach(column -> column(relation, column));
+    for (ColumnDefinition column : table.visibleColumns()) {
+      droppedColumns(relation, table);
+      column(table, relation, column);
+    }
+    droppedColumns(relation, table);
     new KeyRows(definitions, table, relation).addAll();
     return relation;
+  }
+
+  /// Adds the dropped columns whose numbers come next.
+  private void droppedColumns(Row relation, TableDefinition table) {
+    while (table.droppedColumns().contains(relation.number("relnatts") + 1)) {
+      String name = "........pg.dropped.%d........".formatted(relation.number("relnatts") + 1);
+      rows.attribute(relation, new Field(name, IntegerType.INT4))
+          .set("atttypid", 0)
+          .set("attstattarget", 0)
+          .set("attisdropped", true);
+    }
   }
 
   private List<String> rowPlacement(TableDefinition table) {
@@ -178,7 +201,7 @@ final class RelationRows {
     return attribute;
   }
 
-  private void column(Row table, ColumnDefinition column) {
+  private void column(TableDefinition definition, Row table, ColumnDefinition column) {
     Row attribute = attribute(table, catalog.field(column)).set("attnotnull", !column.isNullable());
     int number = attribute.number("attnum");
     rows.comment(table, number, column.comment());
@@ -187,9 +210,11 @@ final class RelationRows {
     switch (column.filling()) {
       case Filling.Nothing() -> {}
       case Filling.Default(String expression) ->
-          filling(attribute, row -> definitions.value(expression, row));
+          filling(attribute, row -> definitions.expression(expression, List::of, row));
       case Filling.Generated(String expression) ->
-          filling(attribute.set("attgenerated", "s"), row -> definitions.value(expression, row));
+          filling(
+              attribute.set("attgenerated", "s"),
+              row -> definitions.expression(expression, definitions.texts().rows(definition), row));
       case Filling.Identity(long sequence, boolean isAlways)
           when column.declared().isSerial() && !isAlways -> {
         owned.put(sequence, "a");

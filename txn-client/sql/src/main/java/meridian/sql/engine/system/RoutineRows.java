@@ -143,13 +143,24 @@ record RoutineRows(DefinitionRows definitions) {
             .set("tgenabled", trigger.isEnabled() ? "O" : "D")
             .set("tgnargs", source.arguments().size())
             .set(
-                "tgattr", source.columns().stream().map(name -> columns.indexOf(name) + 1).toList())
+                "tgattr",
+                source.columns().stream()
+                    .map(name -> table.columnNumber(columns.indexOf(name)))
+                    .toList())
             .set("tgargs", arguments.getBytes(StandardCharsets.UTF_8));
-    source.condition().ifPresent(stored -> row.set("tgqual", definitions.expression(stored, row)));
+    source
+        .condition()
+        .ifPresent(
+            stored ->
+                row.set(
+                    "tgqual",
+                    definitions.expression(stored, definitions.texts().oldAndNew(table), row)));
     rows.only("pg_class", "oid", Oids.of(table)).set("relhastriggers", true);
     rows.dependency(row, "a", "pg_class", Oids.of(table));
     rows.dependency(row, "n", "pg_proc", Oids.of(function));
     rows.define(
-        Text.TRIGGER, row.oid(), isPretty -> definitions.texts().trigger(trigger, isPretty));
+        Text.TRIGGER,
+        row.oid(),
+        isPretty -> definitions.texts().trigger(trigger, Style.of(isPretty)));
   }
 }

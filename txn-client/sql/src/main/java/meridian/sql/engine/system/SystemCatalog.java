@@ -236,4 +236,9 @@ public final class SystemCatalog implements Catalog {
       return isSystem(name);
     }
   }
+
+  /// Whether `pg_catalog` has a table or a view.
+  public static boolean isSystemRelation(String name) {
+    return SystemRelation.find(SystemRelation.PG_CATALOG, name).isPresent();
+  }
 }

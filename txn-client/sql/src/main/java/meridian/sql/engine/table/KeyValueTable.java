@@ -91,7 +91,7 @@ public final class KeyValueTable implements ChangeableTable {
         StoredIndex.of(description, definition.index(IndexDefinition.ROWS).orElse(numberedRows()));
     this.secondary =
         definition.indexes().stream()
-            .filter(index -> index.number() != IndexDefinition.ROWS)
+            .filter(index -> index.number() != IndexDefinition.ROWS && !index.isAbandoned())
             .filter(index -> index.computed().stream().allMatch(IndexExpressions::hasEntries))
             .map(index -> StoredIndex.of(description, index))
             .toList();
@@ -404,5 +404,10 @@ public final class KeyValueTable implements ChangeableTable {
   public long sampledRows() {
     TableStatistics known = statistics;
     return known.columns().isEmpty() ? 0 : known.rows();
+  }
+
+  @Override
+  public int columnNumber(int position) {
+    return description().definition().columnNumber(position);
   }
 }

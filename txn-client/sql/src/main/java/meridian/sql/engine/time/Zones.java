@@ -165,7 +165,7 @@ public final class Zones {
     if (zone instanceof ZoneOffset fixed) {
       return fixed.getTotalSeconds();
     }
-    return RuleZones.rulesOf(zone)
+    return ZoneHistories.rulesOf(zone)
         .getOffset(Instant.ofEpochSecond(unixSeconds(instant.micros())))
         .getTotalSeconds();
   }
@@ -176,7 +176,7 @@ public final class Zones {
     if (zone instanceof ZoneOffset fixed) {
       return fixed.getTotalSeconds();
     }
-    ZoneRules rules = RuleZones.rulesOf(zone);
+    ZoneRules rules = ZoneHistories.rulesOf(zone);
     var local = LocalDateTime.ofEpochSecond(unixSeconds(localMicros), 0, ZoneOffset.UTC);
     ZoneOffsetTransition change = rules.getTransition(local);
     if (change == null) {

@@ -46,6 +46,9 @@ public interface SessionServices {
 
   List<DefaultSetting> defaultSettings();
 
+  /// Fails unless a user or a role exists.
+  void requireRole(String name);
+
   /// @param database empty for the session's
   boolean hasOnDatabase(String user, Optional<String> database, Right right);
 

@@ -85,7 +85,10 @@ public interface SystemObjects {
   Optional<String> text(Text text, int oid, boolean isPretty);
 
   /// Returns a key of an index, counted from 1.
-  Optional<String> indexKey(int index, int key);
+  Optional<String> indexKey(int index, int key, boolean isPretty);
+
+  /// Returns the pretty text of a `pg_node_tree` in the catalogs.
+  String pretty(String expression);
 
   /// Returns the flags of that key in `pg_index.indoption`.
   Optional<Integer> indexOptions(int index, int key);
@@ -99,6 +102,10 @@ public interface SystemObjects {
 
   /// Returns a partition or a partitioned relation, and the relations above it. Any other has none.
   List<Integer> ancestors(int relation);
+
+  /// Returns the numbers of the columns that can be assigned, unless no row of a relation can be
+  /// deleted.
+  Optional<List<Integer>> assignableColumns(int relation);
 
   /// Returns the number of the sequence that has an oid, or fails.
   long sequence(int oid);

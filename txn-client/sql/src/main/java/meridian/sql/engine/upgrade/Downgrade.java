@@ -48,8 +48,20 @@ final class Downgrade {
   Downgrade(Catalog stored, Catalog changed) {
     this.stored = stored;
     this.translated = new Upgrade(stored).catalog();
-    this.changed = changed;
-    this.defaults = new PlainDefaults(changed, stored);
+    this.changed = withoutHistory(changed);
+    this.defaults = new PlainDefaults(this.changed, stored);
+  }
+
+  /// Format 4 has no room for the numbers of dropped columns or for the count of renamed labels. No
+  /// stored row depends on them.
+  private static Catalog withoutHistory(Catalog catalog) {
+    Catalog plain = catalog.mapTables(table -> table.withDroppedColumns(List.of()));
+    for (Definition.EnumType type : catalog.all(Definition.EnumType.class)) {
+      plain =
+          plain.with(
+              new Definition.EnumType(type.number(), type.name(), type.labels(), type.orders(), 0));
+    }
+    return plain;
   }
 
   /// @throws SqlError if release 0.5.0 would misread the change

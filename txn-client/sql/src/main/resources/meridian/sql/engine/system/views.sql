@@ -49,14 +49,16 @@ information_schema.schemata
 information_schema.tables
   select current_database() table_catalog, nspname table_schema, relname table_name,
     case when relpersistence = 't' then 'LOCAL TEMPORARY' when relkind in ('r', 'p') then 'BASE TABLE' else 'VIEW' end table_type,
-    case when relkind in ('r', 'p') and nspname <> 'pg_catalog' then 'YES' else 'NO' end is_insertable_into, 'NO' is_typed
+    case when relkind <> 'v' or pg_relation_is_updatable(pg_class.oid, false) & 8 = 8 then 'YES' else 'NO' end is_insertable_into,
+    'NO' is_typed
   from pg_class join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'p', 'v')
 
 information_schema.views
-  select current_database() table_catalog, schemaname table_schema, viewname table_name, definition view_definition,
-    'NONE' check_option, 'NO' is_updatable, 'NO' is_insertable_into, 'NO' is_trigger_updatable, 'NO' is_trigger_deletable,
-    'NO' is_trigger_insertable_into
-  from pg_views
+  select current_database() table_catalog, nspname table_schema, relname table_name, pg_get_viewdef(c.oid) view_definition,
+    'NONE' check_option, case pg_relation_is_updatable(c.oid, false) & 20 when 20 then 'YES' else 'NO' end is_updatable,
+    case pg_relation_is_updatable(c.oid, false) & 8 when 8 then 'YES' else 'NO' end is_insertable_into,
+    'NO' is_trigger_updatable, 'NO' is_trigger_deletable, 'NO' is_trigger_insertable_into
+  from pg_class c join pg_namespace n on n.oid = relnamespace where relkind = 'v'
 
 information_schema.columns
   select current_database() table_catalog, n.nspname table_schema, relname table_name, attname column_name,
@@ -75,8 +77,8 @@ information_schema.columns
     seqstart identity_start, seqincrement identity_increment, seqmax identity_maximum, seqmin identity_minimum,
     'NO' identity_cycle, case attgenerated when '' then 'NEVER' else 'ALWAYS' end is_generated,
     case when attgenerated <> '' then adbin end generation_expression,
-    case when relkind in ('r', 'p') then 'YES' else 'NO' end is_updatable
-  from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid
+    case when relkind <> 'v' or pg_column_is_updatable(c.oid, attnum, false) then 'YES' else 'NO' end is_updatable
+  from pg_class c join pg_namespace n on n.oid = relnamespace join pg_attribute on attrelid = c.oid and not attisdropped
     left join pg_type d on d.oid = atttypid and d.typtype = 'd' left join pg_namespace dn on dn.oid = d.typnamespace
     left join pg_type t on t.oid = coalesce(d.typbasetype, atttypid) left join pg_namespace tn on tn.oid = t.typnamespace
     left join pg_attrdef on adrelid = attrelid and adnum = attnum

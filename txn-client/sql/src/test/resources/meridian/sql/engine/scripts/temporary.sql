@@ -112,3 +112,7 @@ SELECT count(*) FROM many
 DISCARD TEMP
 SELECT count(*) FROM pg_class WHERE relnamespace = pg_my_temp_schema()
 DROP TABLE t
+CREATE TEMP SEQUENCE own_numbers
+BEGIN READ ONLY
+SELECT nextval('own_numbers'), setval('own_numbers', 7)
+COMMIT

@@ -1,0 +1,77 @@
+package meridian.sql.engine.deparse;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.NeutralContext;
+import meridian.sql.engine.schema.StoredQuery;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Token;
+
+/// The stored text that is being printed, and what is known about it.
+final class Subject {
+  final BoundCatalog catalog;
+  final Bindings bindings = new Bindings();
+  final Binder binder;
+
+  /// The columns that its relations had when it was written.
+  final Map<Long, List<StoredQuery.Column>> relations;
+
+  /// By the number of a bound column, the column of an item of FROM that it stands for.
+  final Map<Integer, Range.Place> places = new HashMap<>();
+
+  private final List<Token> tokens;
+
+  Subject(BoundCatalog catalog, String sql, Map<Long, List<StoredQuery.Column>> relations) {
+    this.catalog = catalog;
+    this.relations = relations;
+    this.binder = new Binder(catalog.scope(relations), NeutralContext.INSTANCE, bindings);
+    this.tokens = Lexer.tokens(sql);
+  }
+
+  /// Returns the user's object that the first part of a stored name stands for.
+  Optional<Definition> definition(List<String> name) {
+    return name.stream()
+        .limit(1)
+        .flatMap(first -> StoredSql.number(first).stream().boxed())
+        .map(catalog.stored()::get)
+        .findFirst();
+  }
+
+  /// Gives up on a form whose names could mean other columns than they did when it was written.
+  void requireSameColumns(String form) {
+    relations.forEach(
+        (number, former) -> {
+          if (!former.equals(StoredQuery.columns(catalog.stored().get(number)))) {
+            throw new Unprintable(form + " over changed columns");
+          }
+        });
+  }
+
+  /// Returns the tokens from an offset on, which tell what the syntax tree leaves out.
+  Stream<Token> tokensFrom(int offset) {
+    return tokens.subList(index(offset), tokens.size()).stream();
+  }
+
+  Token tokenAt(int offset) {
+    return tokens.get(index(offset));
+  }
+
+  Token tokenBefore(int offset) {
+    return tokens.get(Math.max(0, index(offset) - 1));
+  }
+
+  private int index(int offset) {
+    var key = new Token(Token.Category.END, "", "", offset, offset);
+    int found = Collections.binarySearch(tokens, key, Comparator.comparingInt(Token::start));
+    return Math.min(found < 0 ? ~found : found, tokens.size() - 1);
+  }
+}
