@@ -95,6 +95,13 @@
         </dependency>
         <dependency>
           <groupId>dev.meridian</groupId>
+          <artifactId>meridian-gateway</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.meridian</groupId>
           <artifactId>meridian-cli</artifactId>
           <scope>test</scope>
         </dependency>
