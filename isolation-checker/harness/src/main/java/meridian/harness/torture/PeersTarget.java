@@ -1,5 +1,6 @@
 package meridian.harness.torture;
 
+import meridian.model.Key;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,7 +33,11 @@ final class PeersTarget implements ClusterUnderTest {
   private static final String FIRST = "dev";
   private static final String SECOND = "peer";
   private static final String RULES = "  rules: " + Configuration.RULES_LATEST + "\n";
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  /// The peer runs no other workload, so it needs few shards.
+  private static final List<Key> SPLITS = List.of(Key.utf8("m"));
+
 
   private final FederationTarget first;
   private final FederationTarget second;
@@ -52,12 +57,11 @@ final class PeersTarget implements ClusterUnderTest {
     try {
       Path peerFolder = Files.createDirectories(folder.resolve(SECOND));
       ProcessTarget peers =
-          ProcessTarget.ofFederation(
+          ProcessTarget.ofFederation(SPLITS, 
               ServerCluster.start(
                   peerFolder,
                   members,
-                  topology,
-                  ServerCluster.DEFAULT_SPLITS,
+                  topology, SPLITS,
                   Set.of(),
                   text -> naming("..", text).replace("cluster: " + FIRST, "cluster: " + SECOND)));
       closers.push(peers::close);

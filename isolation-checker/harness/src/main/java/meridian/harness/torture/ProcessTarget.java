@@ -61,8 +61,7 @@ final class ProcessTarget implements ClusterUnderTest {
   }
 
   /// Returns a target that owns and closes the running servers of a federation.
-  static ProcessTarget ofFederation(ServerCluster cluster) {
-    return new ProcessTarget(cluster, ServerCluster.DEFAULT_SPLITS, true);
+  static ProcessTarget ofFederation(List<Key> splits, ServerCluster cluster) { return new ProcessTarget(cluster, splits, true);
   }
 
   ServerCluster cluster() {
