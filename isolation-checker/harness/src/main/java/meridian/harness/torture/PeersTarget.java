@@ -1,6 +1,5 @@
 package meridian.harness.torture;
 
-import meridian.model.Key;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,6 +23,7 @@ import meridian.federation.membership.Configuration;
 import meridian.harness.cluster.ServerCluster;
 import meridian.harness.cluster.ServerCluster.Topology;
 import meridian.harness.workload.Findings;
+import meridian.model.Key;
 import meridian.simulate.kernel.Fault;
 import picocli.CommandLine;
 
@@ -37,7 +37,6 @@ final class PeersTarget implements ClusterUnderTest {
 
   /// The peer runs no other workload, so it needs few shards.
   private static final List<Key> SPLITS = List.of(Key.utf8("m"));
-
 
   private final FederationTarget first;
   private final FederationTarget second;
@@ -57,11 +56,13 @@ final class PeersTarget implements ClusterUnderTest {
     try {
       Path peerFolder = Files.createDirectories(folder.resolve(SECOND));
       ProcessTarget peers =
-          ProcessTarget.ofFederation(SPLITS, 
+          ProcessTarget.ofFederation(
+              SPLITS,
               ServerCluster.start(
                   peerFolder,
                   members,
-                  topology, SPLITS,
+                  topology,
+                  SPLITS,
                   Set.of(),
                   text -> naming("..", text).replace("cluster: " + FIRST, "cluster: " + SECOND)));
       closers.push(peers::close);

@@ -61,7 +61,8 @@ final class ProcessTarget implements ClusterUnderTest {
   }
 
   /// Returns a target that owns and closes the running servers of a federation.
-  static ProcessTarget ofFederation(List<Key> splits, ServerCluster cluster) { return new ProcessTarget(cluster, splits, true);
+  static ProcessTarget ofFederation(List<Key> splits, ServerCluster cluster) {
+    return new ProcessTarget(cluster, splits, true);
   }
 
   ServerCluster cluster() {
