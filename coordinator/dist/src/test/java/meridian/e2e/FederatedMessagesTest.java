@@ -12,40 +12,58 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.cli.federation.FederationCommand;
 import meridian.client.Database;
+import meridian.client.GaveUpException;
 import meridian.client.Options;
 import meridian.client.PeerChannel;
 import meridian.client.PermanentException;
 import meridian.client.Watch;
 import meridian.dev.DevFederation;
 import meridian.dev.FederationPlan;
+import meridian.federation.server.MemberFiles;
 import meridian.model.Change;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.PeerKeys;
+import meridian.model.RegionId;
 import meridian.model.Value;
+import meridian.runtime.Cluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// The Java client and the commands, between two federations with real connections.
+/// The Java client, the commands and the tutorial's procedures, between two federations with TLS.
 @Tag("slow")
 class FederatedMessagesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final Options OPTIONS = Options.defaults().withTimeout(PATIENCE);
+  private static final Options OPTIONS =
+      Options.defaults().withTimeout(PATIENCE).withConnectTimeout(PATIENCE);
 
   @TempDir private Path folder;
   private final List<Throwable> crashes = new CopyOnWriteArrayList<>();
 
-  private Path create(String name, String peers) throws IOException {
+  private Path create(String name, String peers, String procedure) throws IOException {
     Path home = folder.resolve(name);
-    new FederationPlan(4, 1, List.of("local"), Optional.empty(), false, List.of()).create(home);
+    Path source = Files.writeString(folder.resolve(name + ".txt"), procedure);
+    new FederationPlan(4, 1, List.of("local"), Optional.empty(), true, List.of(source))
+        .create(home);
+    // A certificate names its cluster, so a renamed one needs new authorities.
+    for (int member = 1; member <= 4; member++) {
+      var files = new MemberFiles(home.resolve("org" + member), name, "org" + member);
+      try (Stream<Path> all = Files.list(files.folder())) {
+        for (Path old : all.filter(file -> !file.equals(files.keyFile())).toList()) {
+          Files.delete(old);
+        }
+      }
+      files.certify(new Cluster.Member(new NodeId(member), new RegionId("local"), "127.0.0.1", 1));
+    }
     Path file = home.resolve("cluster.yaml");
     Files.writeString(file, naming(peers, file).replace("cluster: dev", "cluster: " + name));
     return home;
@@ -64,7 +82,9 @@ class FederatedMessagesTest {
             .setOut(new PrintWriter(said))
             .setErr(new PrintWriter(said))
             .execute(
-                Stream.concat(Stream.of(arguments), Stream.of("--at", address))
+                Stream.concat(
+                        Stream.of(arguments),
+                        Stream.of("--at", address, "--tls", federation.clientTls(new NodeId(node))))
                     .toArray(String[]::new));
     return said + "exit " + code;
   }
@@ -75,10 +95,11 @@ class FederatedMessagesTest {
 
   @Test
   void messagesWaitForAPeerAndThenArriveInOrder() throws Exception {
-    Path tradeHome = create("trade", "");
+    List<String> procedures = new Page("federation/tutorial.md").blocks("text");
+    Path tradeHome = create("trade", "", procedures.get(1));
     try (var trade = new DevFederation(tradeHome, crashes::add);
         Database sender = trade.connect(new NodeId(1), OPTIONS)) {
-      Path bankHome = create("bank", "{cluster: ../trade/cluster.yaml}");
+      Path bankHome = create("bank", "{cluster: ../trade/cluster.yaml}", procedures.get(2));
       assertEquals(Optional.empty(), trade.awaitReady());
       assertMatches("has no peer 'bank'.*exit 77", run(trade, 1, "send", "bank", "a", "1"));
       Path next =
@@ -124,6 +145,15 @@ class FederatedMessagesTest {
         assertThrows(PermanentException.class, () -> receiver.put(forged, Value.EMPTY));
         fromTrade.send("reply", Value.EMPTY);
         assertEquals("reply", toBank.receive(0, 10, PATIENCE).getFirst().name());
+
+        Value alice = Value.utf8("alice");
+        sender.call(
+            "wire", Map.of("caller", Value.utf8("org1"), "to", alice, "amount", Value.number(25)));
+        assertTrue(toBank.awaitArrival("alice", PATIENCE));
+        Map<String, Value> payment = Map.of("message", Value.utf8("0000000000000004"), "to", alice);
+        receiver.call("credit", payment);
+        assertThrows(GaveUpException.class, () -> receiver.call("credit", payment));
+        assertEquals(Optional.of(Value.number(25)), receiver.get(Key.utf8("balance/alice")));
       }
     }
     assertEquals(List.of(), crashes);
