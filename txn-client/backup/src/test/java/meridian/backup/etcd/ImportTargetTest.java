@@ -2,6 +2,7 @@ package meridian.backup.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import meridian.client.Options;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.exit.ExitCode;
+import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.txn.ClientMessage;
@@ -52,6 +54,32 @@ class ImportTargetTest {
       claim(db, "b/");
       Stores.assertExit(ExitCode.CANNOT_CREATE, () -> claim(db, ""));
       Stores.assertExit(ExitCode.CANNOT_CREATE, () -> claim(db, "a/b"));
+    }
+  }
+
+  @Test
+  void anImportForTheEtcdApiCoexistsWithOneOfOrdinaryKeys() {
+    try (Database db = Stores.open()) {
+      claim(db, "");
+      var target = new ImportTarget(db, new ImportScope(Key.EMPTY, true));
+      target.claim(false, _ -> ImportState.begin("c", 9));
+      assertTrue(db.get(EtcdSpace.CLOSED).isPresent());
+      target.finish();
+      assertEquals(Optional.empty(), db.get(EtcdSpace.CLOSED));
+      assertEquals(Optional.of(Value.number(9)), db.get(EtcdSpace.COMPACTION));
+    }
+  }
+
+  @Test
+  void forgettingAFinishedImportLeavesTheKeysOfTheEtcdApi() {
+    try (Database db = Stores.open()) {
+      var scope = new ImportScope(Key.EMPTY, true);
+      var target = new ImportTarget(db, scope);
+      target.claim(false, _ -> ImportState.begin("c", 9));
+      target.load(write -> write.accept(new Row(scope.stored(KEY), Optional.of(Value.EMPTY))));
+      target.finish();
+      assertTrue(target.forget());
+      assertTrue(db.get(scope.stored(KEY)).isPresent());
     }
   }
 
