@@ -28,8 +28,8 @@ import meridian.harness.workload.Findings;
 /// Checks a history against etcd's guarantees, without assuming that revisions are consecutive.
 ///
 /// The events of all watches together form a log. Each watch must have delivered a gapless part of
-/// it. A model replays the log, and each revision must be exactly one request or the end of one
-/// lease. All answers must agree with the model, and their revisions with real time.
+/// it. A model replays the log, and each revision must be exactly one request or the end of whole
+/// leases. All answers must agree with the model, and their revisions with real time.
 final class HistoryCheck {
   /// The largest difference between two clocks that the nemesis `clock` causes.
   private static final long CLOCK_ERROR_NANOS = Duration.ofSeconds(1).toNanos();
@@ -169,7 +169,13 @@ final class HistoryCheck {
   private List<Event> expected(long revision, NavigableMap<String, Event> events) {
     Optional<Entry> put = events.values().stream().flatMap(one -> one.after().stream()).findFirst();
     if (put.isEmpty()) {
-      return endOfLease(revision, stored(events.firstKey()).map(Entry::lease).orElse(0L));
+      // Unlike etcd, the gateway may end several leases in one revision.
+      return events.keySet().stream()
+          .flatMap(key -> stored(key).map(Entry::lease).stream())
+          .distinct()
+          .flatMap(lease -> endOfLease(revision, lease).stream())
+          .sorted(Comparator.comparing(Event::key))
+          .toList();
     }
     Write write = writesByValue.get(put.get().value());
     if (write == null || write.isRefused()) {

@@ -265,6 +265,20 @@ class HistoryCheckTest {
   }
 
   @Test
+  void judgesEachLeaseThatEndsInOneRevision() {
+    var other = new Entry("d", "v4", 38, 38, 1, 8);
+    unanswered(new Request("v4", List.of("d"), List.of(), 8, Optional.empty()), 0);
+    history.leases().add(new Lease(8, 4 * SECOND, 0, OptionalLong.empty()));
+    history.watches().clear();
+    watch(
+        1, events(PUT_A, PUT_B, PUT_C1, PUT_C2, created(other), END_A, END_B, deleted(40, other)));
+    assertEquals(List.of(), check().list());
+
+    history.leases().add(new Lease(8, 4 * SECOND, 9 * SECOND, OptionalLong.empty()));
+    assertFinds("lease 8 lost its keys");
+  }
+
+  @Test
   void refusesTheDeletionOfAKeyWithoutALease() {
     watch(41, events(deleted(50, C2)));
     assertFinds("revision 50 has the events");
