@@ -7,7 +7,9 @@ import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Ballot;
+import meridian.model.EtcdSpace;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -53,7 +55,7 @@ public final class SnapshotReads {
       return true;
     }
 
-    /// Called when a read begins to wait for its timestamp to be closed.
+    /// Called when a read of etcd's key space begins to wait for its timestamp to be closed.
     default void requestClosing(Timestamp at, Effects out) {}
 
     /// Reports the pages of a reply.
@@ -102,10 +104,15 @@ public final class SnapshotReads {
       refuse(request, from, "too many reads are waiting here", out);
     } else {
       waiting.add(new Waiting(request, from, now.monotonicMicros()));
-      if (!isClosed(request)) {
+      if (!isClosed(request) && readsEtcdSpace(request)) {
         host.requestClosing(request.at(), out);
       }
     }
+  }
+
+  /// Other reads share the periodic closing, since each early one costs a log entry (rule K28).
+  private static boolean readsEtcdSpace(ParticipantMessage.ReadRequest request) {
+    return Loops.any(request.ranges(), range -> range.keys().start().startsWith(EtcdSpace.ROOT));
   }
 
   /// Whether a copy of this request is waiting.

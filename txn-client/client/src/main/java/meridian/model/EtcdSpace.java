@@ -31,9 +31,9 @@ public final class EtcdSpace {
   /// The row that names the [ClusterEpoch] in which revisions are issued (rule K26).
   public static final Key EPOCH = key("epoch");
 
-  /// The row that exists while an import or restore fills the space. No connection opens the space
-  /// meanwhile.
-  public static final Key CLOSED = key("closed");
+  /// The row that exists while an import or restore fills the space. No connection serves a request
+  /// meanwhile. Each round reads it, so it lies beside the mark.
+  public static final Key CLOSED = key("mark/closed");
 
   /// The timestamp of revision 0, which is the start of 2023. Revisions stay below 2^53, and so fit
   /// a `double`, until 2057. They exceed all that a real etcd can have reached.

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.model.ClusterEpoch;
 import meridian.model.EtcdSpace;
+import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.CallbackResult;
@@ -30,6 +31,9 @@ final class Mark {
   private static final String OUTDATED =
       "the cluster was recovered or restored meanwhile: try again";
 
+  /// An import deletes the mark, but a write that was under way can recreate it (rule K26).
+  private static final List<Key> ROWS = List.of(EtcdSpace.MARK, EtcdSpace.CLOSED);
+
   private record Waiter(Timestamp wanted, Consumer<CallbackResult<Timestamp>> done) {}
 
   private final Session session;
@@ -41,7 +45,7 @@ final class Mark {
   /// The highest version of the row that this connection has read or written.
   private Timestamp known = Timestamp.ZERO;
 
-  /// Whether the cluster has left the epoch, or the row is gone.
+  /// Whether the cluster has left the epoch, the row is gone, or the space is closed.
   private boolean isOutdated;
 
   Mark(Session session, ClusterEpoch epoch) {
@@ -102,13 +106,14 @@ final class Mark {
         new CausalContext(),
         Steps.STRICT,
         (attempt, found) ->
-            attempt.get(
-                EtcdSpace.MARK,
+            attempt.getAll(
+                ROWS,
                 then(
                     found,
-                    row -> {
+                    rows -> {
                       isOutdated |= attempt.lastEpochId() != epoch.id();
-                      found.accept(ok(row.flatMap(Entry::version)));
+                      isOutdated |= rows.getLast().isPresent();
+                      found.accept(ok(rows.getFirst().flatMap(Entry::version)));
                     })),
         then(
             done,

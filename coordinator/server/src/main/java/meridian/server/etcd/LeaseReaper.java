@@ -2,10 +2,12 @@ package meridian.server.etcd;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.function.LongSupplier;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
@@ -36,16 +38,19 @@ public final class LeaseReaper {
   private long passedClock = -1;
   private long fullPassClock = -1;
 
+  /// @param storedClock reads the lease clock. An import, a restore or a recovery may set it back
   /// @throws MeridianException if a lease that is due remains
-  public void pass(Database db, long clock) {
-    boolean isFull = fullPassClock < 0 || Math.abs(clock - fullPassClock) >= FULL_PASS_MILLIS;
+  public void pass(Database db, LongSupplier storedClock) {
+    long clock = storedClock.getAsLong();
+    boolean isFull =
+        fullPassClock < 0 || clock < passedClock || clock - fullPassClock >= FULL_PASS_MILLIS;
     KeyRange due = EtcdLeaseRows.dueBetween(isFull ? 0 : passedClock + 1, clock);
     while (!due.isEmpty()) {
       List<Entry> rows = db.scan(due, ReadOptions.NEAREST).limit(LEASES_PER_TRANSACTION).list();
       endAll(
           db,
           rows.stream().map(row -> EtcdLeaseRows.id(row.key())).filter(this::isNew).toList(),
-          clock);
+          storedClock);
       due =
           rows.size() < LEASES_PER_TRANSACTION
               ? KeyRange.NONE
@@ -56,7 +61,7 @@ public final class LeaseReaper {
     if (!failed.isEmpty()) {
       long id = failed.getFirst();
       failed.addLast(id);
-      end(db, List.of(id), clock, SINGLE_TIMEOUT);
+      end(db, List.of(id), storedClock, SINGLE_TIMEOUT);
       failed.remove(id);
     }
   }
@@ -66,18 +71,18 @@ public final class LeaseReaper {
   }
 
   /// Ends leases together, or else in halves, in order to find those that cannot be ended.
-  private void endAll(Database db, List<Long> ids, long clock) {
+  private void endAll(Database db, List<Long> ids, LongSupplier storedClock) {
     if (ids.isEmpty()) {
       return;
     }
     try {
-      end(db, ids, clock, BATCH_TIMEOUT);
+      end(db, ids, storedClock, BATCH_TIMEOUT);
     } catch (MeridianException notNow) {
       if (Thread.currentThread().isInterrupted()) {
         throw notNow;
       } else if (ids.size() > 1) {
-        endAll(db, ids.subList(0, ids.size() / 2), clock);
-        endAll(db, ids.subList(ids.size() / 2, ids.size()), clock);
+        endAll(db, ids.subList(0, ids.size() / 2), storedClock);
+        endAll(db, ids.subList(ids.size() / 2, ids.size()), storedClock);
       } else if (failed.size() < FAILED_MAX) {
         failed.add(ids.getFirst());
       }
@@ -85,8 +90,9 @@ public final class LeaseReaper {
   }
 
   /// The transaction reads each deadline again, so a concurrent renewal either saves its lease or
-  /// finds it gone (rule X32).
-  private static void end(Database db, List<Long> ids, long clock, Duration timeout) {
+  /// finds it gone. It reads the clock again too, since it may have waited for an import that has
+  /// replaced both (rule X32).
+  private static void end(Database db, List<Long> ids, LongSupplier storedClock, Duration timeout) {
     // A commit that waits for an unavailable shard would keep all its other keys locked.
     Database probing = db.withTimeout(PROBE_TIMEOUT);
     probing
@@ -97,7 +103,9 @@ public final class LeaseReaper {
             .revisions()
             .write(
                 tx -> {
-                  for (LeaseStore.Lease lease : LeaseStore.findAll(tx, ids).values()) {
+                  Collection<LeaseStore.Lease> leases = LeaseStore.findAll(tx, ids).values();
+                  long clock = storedClock.getAsLong();
+                  for (LeaseStore.Lease lease : leases) {
                     if (lease.deadline() <= clock) {
                       LeaseStore.end(tx, lease);
                     }

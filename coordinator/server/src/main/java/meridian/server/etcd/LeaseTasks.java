@@ -22,8 +22,8 @@ public final class LeaseTasks {
   private final LeaseClock clock = new LeaseClock();
   private final LeaseReaper reaper = new LeaseReaper();
 
-  /// The value that this server has last stored, or -1 while it does not advance the clock.
-  private volatile long storedMillis = -1;
+  /// Whether this server advances the clock.
+  private volatile boolean isCounting;
 
   /// @param isInCharge whether this server leads the shard of [EtcdLeaseRows#CLOCK], and that shard
   ///   has expiring keys
@@ -43,7 +43,7 @@ public final class LeaseTasks {
 
   private void tick() {
     if (!isInCharge.getAsBoolean() || !hasLeases()) {
-      storedMillis = -1;
+      isCounting = false;
       return;
     }
     Database db = session();
@@ -58,7 +58,7 @@ public final class LeaseTasks {
               return next;
             });
     var _ = clock.observe(millis, monotonicMicros.getAsLong());
-    storedMillis = millis;
+    isCounting = true;
   }
 
   private boolean hasLeases() {
@@ -66,9 +66,9 @@ public final class LeaseTasks {
   }
 
   private void reap() {
-    long millis = storedMillis;
-    if (millis >= 0) {
-      reaper.pass(session(), millis);
+    if (isCounting) {
+      Database db = session();
+      reaper.pass(db, () -> LeaseStore.clock(db).orElse(0));
     }
   }
 

@@ -11,9 +11,11 @@ import dev.meridian.etcd.RequestOp;
 import dev.meridian.etcd.ResponseOp;
 import dev.meridian.etcd.WatchCreateRequest;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -103,6 +105,7 @@ public final class EtcdOracle {
   private final SortedMap<TxnId, TxnPart> prepared = new TreeMap<>();
   private final SortedMap<Timestamp, TxnId> commits = new TreeMap<>();
   private final SortedSet<Long> written = new TreeSet<>();
+  private final SequencedSet<ByteString> refused = new LinkedHashSet<>();
   private long seen;
   private long compaction;
   private long compactedMicros;
@@ -193,6 +196,11 @@ public final class EtcdOracle {
         || response.getResponseTxn().getResponsesList().stream().anyMatch(EtcdOracle::hasWritten);
   }
 
+  /// Takes a put that was reported as failed. No other put may have its value.
+  public void refused(PutRequest put) {
+    refused.add(put.getValue());
+  }
+
   /// Takes a watch whose creation was answered with a revision.
   public Watch watching(Start start, WatchCreateRequest request, long revision) {
     if (request.getStartRevision() == 0) {
@@ -217,7 +225,16 @@ public final class EtcdOracle {
                 .filter(watch -> isDetermined(watch.start, watch.first - 1))
                 .map(watch -> watch.violation(model)))
         .flatMap(Optional::stream)
-        .findFirst();
+        .findFirst()
+        .or(() -> refusedCommit(model));
+  }
+
+  private Optional<String> refusedCommit(EtcdModel model) {
+    return model.events(KEYS, 0, Long.MAX_VALUE).stream()
+        .map(Event::getKv)
+        .filter(pair -> refused.contains(pair.getValue()))
+        .findFirst()
+        .map(pair -> "%s was reported as failed, but has committed".formatted(pair));
   }
 
   /// Whether the logs still show what a request has seen.

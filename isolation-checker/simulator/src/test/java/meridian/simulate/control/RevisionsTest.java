@@ -14,8 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import meridian.client.Database;
+import meridian.client.ReadOptions;
 import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
+import meridian.commit.ParticipantMessage;
 import meridian.control.ClusterRecovery;
 import meridian.directory.Automation;
 import meridian.model.EtcdSpace;
@@ -57,6 +59,7 @@ class RevisionsTest {
   private final ScriptedClient second = new ScriptedClient(cluster, N2);
   private final ScriptedClient third = new ScriptedClient(cluster, N3, 2);
   private final List<ClientMessage.Request> sent = new ArrayList<>();
+  private int closingRequests;
 
   private static Key key(String name) {
     return EtcdSpace.stored(Key.utf8(name).toByteArray());
@@ -86,6 +89,8 @@ class RevisionsTest {
               public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
                 if (message instanceof ClientMessage.Request request) {
                   sent.add(request);
+                } else if (message instanceof ParticipantMessage.CloseWanted) {
+                  closingRequests++;
                 }
               }
             });
@@ -257,6 +262,20 @@ class RevisionsTest {
   }
 
   @Test
+  void snapshotReadsOfOtherKeysAskForNoClosing() {
+    Key ordinary = Key.utf8("a");
+    for (ScriptedClient reader : List.of(first, second, third)) {
+      reader.call(operator, db -> db.get(ordinary, ReadOptions.at(db.put(ordinary, ONE))));
+    }
+    assertEquals(0, closingRequests);
+    for (ScriptedClient reader : List.of(first, second, third)) {
+      put(reader, A);
+      versionOf(reader, A);
+    }
+    assertTrue(closingRequests > 0);
+  }
+
+  @Test
   void anIdleMarkIsRaisedBeforeItsSnapshotEnds() {
     long written = put(first, A);
     operator.pause(31 * SECONDS);
@@ -294,6 +313,20 @@ class RevisionsTest {
     assertInstanceOf(RetriableException.class, failure(first, db -> put(db, A)));
     second.call(operator, db -> db.withReservedKeys().delete(EtcdSpace.CLOSED));
     put(first, A);
+  }
+
+  @Test
+  void aLateWriteOfTheMarkDoesNotHideAnImport() {
+    put(first, A);
+    second.call(
+        operator,
+        db -> {
+          db.withReservedKeys().put(EtcdSpace.CLOSED, Value.EMPTY);
+          db.withReservedKeys().delete(EtcdSpace.MARK);
+          return db.withReservedKeys().put(EtcdSpace.MARK, Value.EMPTY);
+        });
+    assertInstanceOf(RetriableException.class, failure(first, db -> db.revisions().current()));
+    assertInstanceOf(RetriableException.class, failure(first, db -> put(db, A)));
   }
 
   @Test

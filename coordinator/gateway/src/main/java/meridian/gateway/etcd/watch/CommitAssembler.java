@@ -20,6 +20,7 @@ final class CommitAssembler {
   private List<Event> partial = new ArrayList<>();
   private long partialBytes;
   private long through;
+  private long lastCopy;
 
   CommitAssembler(boolean hasPrevious, long after) {
     this.hasPrevious = hasPrevious;
@@ -54,6 +55,7 @@ final class CommitAssembler {
           .setKv(KeyValue.newBuilder().setKey(key).setModRevision(revision));
     } else {
       event.setKv(KeyValues.of(change.key(), change.value().orElseThrow(), change.timestamp()));
+      lastCopy = event.getKv().getModRevision() == revision ? lastCopy : revision;
     }
     if (hasPrevious && change.oldValue().isPresent()) {
       event.setPrevKv(
@@ -70,6 +72,12 @@ final class CommitAssembler {
   /// The revision of the last complete commit that has not been taken, or 0.
   long lastRevision() {
     return complete.isEmpty() ? 0 : complete.getLast().revision();
+  }
+
+  /// The revision of the last commit of an import or restore, or 0. Their keys bring earlier
+  /// revisions along, so they cannot be shown as events (rule W34).
+  long lastCopy() {
+    return lastCopy;
   }
 
   long partialBytes() {

@@ -113,12 +113,16 @@ final class FeedReader implements Feed.Source {
   private void step() {
     if (watch.isEmpty()) {
       open();
+    } else if (commits.lastCopy() > 0) {
+      long revision = commits.lastCopy();
+      var _ = publish(revision); // This fails until the copy is complete.
+      lose(revision, Math.max(database.revisions().compaction(), revision + 1));
     } else if (commits.through() > reported) {
       report();
     } else if (commits.partialBytes() > commitBytesMax) {
       long revision = reported + 1;
       var _ = database.revisions().publish(revision);
-      hub.onLost(feed, revision, revision + 1);
+      lose(revision, revision + 1);
     } else {
       read(watch.get());
     }
@@ -127,7 +131,7 @@ final class FeedReader implements Feed.Source {
   private void open() {
     long compaction = isResumed ? database.revisions().compaction() : 0;
     if (reported + 1 < compaction) {
-      hub.onLost(feed, compaction - 1, compaction);
+      lose(compaction - 1, compaction);
     } else {
       From start = From.after(EtcdSpace.timestamp(reported)).withOldValues();
       watch = Optional.of(database.watch(feed.scope.range(), start));
@@ -170,7 +174,7 @@ final class FeedReader implements Feed.Source {
 
   /// The servers no longer have the next changes, although nobody may have compacted them.
   private void onHistoryGone() {
-    if (commits.through() > reported) {
+    if (commits.through() > reported && commits.lastCopy() == 0) {
       report();
     }
     Revisions revisions = database.revisions();
@@ -191,7 +195,11 @@ final class FeedReader implements Feed.Source {
     }
     long oldest = Math.max(compaction, retainedAfter + 1);
     long restart = oldest > reported + 1 ? oldest : Math.max(revisions.current() + 1, reported + 2);
-    hub.onLost(feed, reported + 1, restart);
+    lose(reported + 1, restart);
+  }
+
+  private void lose(long revision, long restart) {
+    hub.onLost(feed, revision, restart, database.revisions().current());
   }
 
   /// The mark is written before the first key.

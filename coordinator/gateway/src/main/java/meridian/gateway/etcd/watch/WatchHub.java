@@ -158,7 +158,9 @@ final class WatchHub {
   /// others continue on a new feed.
   ///
   /// @param compaction the revision at which their clients can start again
-  synchronized void onLost(Feed feed, long revision, long compaction) {
+  /// @param current a current revision. A new feed that started at an old one would be lost again
+  synchronized void onLost(Feed feed, long revision, long compaction, long current) {
+    mark = Math.max(mark, current);
     for (Subscriber subscriber : remove(feed)) {
       if (subscriber.cursor < revision) {
         cancel(subscriber, lastResponse(subscriber).setCompactRevision(compaction));

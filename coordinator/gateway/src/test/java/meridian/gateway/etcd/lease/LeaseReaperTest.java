@@ -41,15 +41,15 @@ class LeaseReaperTest {
 
   @BeforeEach
   void endAllLeases() {
-    new LeaseReaper().pass(db, Long.MAX_VALUE - 1);
+    new LeaseReaper().pass(db, () -> Long.MAX_VALUE - 1);
   }
 
   @Test
   void aLeaseEndsAtItsDeadlineAndNotBefore() {
     grant(1, 250, 5_000);
-    reaper.pass(db, 4_999);
+    reaper.pass(db, () -> 4_999);
     assertEquals(250, db.scan(EtcdLeaseRows.STATES).count());
-    reaper.pass(db, 5_000);
+    reaper.pass(db, () -> 5_000);
     assertEquals(0, db.scan(EtcdLeaseRows.RENEWED).count());
   }
 
@@ -59,24 +59,35 @@ class LeaseReaperTest {
     renew(1, 5_000);
     // This is the row that a lagging replica shows.
     db.put(EtcdLeaseRows.due(5_000, 1), Value.EMPTY);
-    reaper.pass(db, 5_000);
+    reaper.pass(db, () -> 5_000);
     db.delete(EtcdLeaseRows.due(5_000, 1));
     assertTrue(exists(1));
+  }
+
+  @Test
+  void aClockThatIsSetBackDuringAPassEndsNoLeaseEarlyOrLate() {
+    grant(1, 1, 5_000);
+    // A restore ends after the pass has begun.
+    var clock = new AtomicLong(30_000);
+    reaper.pass(db, () -> clock.getAndSet(0));
+    assertTrue(exists(1));
+    reaper.pass(db, () -> 5_000);
+    assertFalse(exists(1));
   }
 
   @Test
   void aSlowRenewalDoesNotShortenALease() {
     grant(1, 1, 50_000);
     renew(1, 0);
-    reaper.pass(db, 49_999);
+    reaper.pass(db, () -> 49_999);
     assertTrue(exists(1));
   }
 
   @Test
   void aDeadlineBehindTheLastPassIsFoundWithinAMinute() {
-    reaper.pass(db, 10_000);
+    reaper.pass(db, () -> 10_000);
     grant(1, 1, 5_000);
-    reaper.pass(db, 70_000);
+    reaper.pass(db, () -> 70_000);
     assertFalse(exists(1));
   }
 
@@ -90,7 +101,7 @@ class LeaseReaperTest {
 
   private long bytesReadByAPass(long clock) {
     var bytes = new AtomicLong();
-    reaper.pass(db.newSession(bytes::addAndGet), clock);
+    reaper.pass(db.newSession(bytes::addAndGet), () -> clock);
     return bytes.get();
   }
 

@@ -180,9 +180,17 @@ class WatchHubTest {
     hub.create(client.stream, PLAIN, scope("a"), 30, 25, 10);
     assertEquals(
         List.of("0: created", "0: canceled 10", "1: created", "2: created"), client.take());
-    hub.onLost(sources.getFirst().feed, 10, 20);
+    hub.onLost(sources.getFirst().feed, 10, 20, 30);
     report(1, 26, commit(26, "a"));
     assertEquals(List.of("1: canceled 20", "2: [26]"), client.take());
+  }
+
+  @Test
+  void aWatchThatStartsInTheFutureDoesNotMeetTheSameLossAgain() {
+    Client client = new Client();
+    hub.create(client.stream, PLAIN, scope("a"), 10, 99, 0);
+    hub.onLost(sources.getFirst().feed, 19, 20, 30);
+    assertEquals(30, sources.getLast().feed.position);
   }
 
   @Test

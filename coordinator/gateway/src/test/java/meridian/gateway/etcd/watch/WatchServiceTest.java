@@ -130,6 +130,22 @@ class WatchServiceTest {
   }
 
   @Test
+  void aRestoredKeyIsNoEventButCancelsTheWatch() {
+    try (var stream = watch(key("restored"));
+        Database db = Meridian.connect(etcd.server().uri())) {
+      var copy = new EtcdValue(7, 7, 1, 0, ByteBuffer.allocate(0));
+      db.saw(db.now().plusMillis(100));
+      Timestamp committed =
+          db.withReservedKeys()
+              .put(EtcdSpace.stored(bytes("restored").toByteArray()), copy.encode());
+      WatchResponse response = stream.take();
+      assertEquals(List.of(), response.getEventsList());
+      assertTrue(response.getCanceled());
+      assertTrue(response.getCompactRevision() > EtcdSpace.revision(committed));
+    }
+  }
+
+  @Test
   void aWatchMayStartAtTheCompactionAndNotBefore() {
     long revision = writer.put("compacted", "").getHeader().getRevision();
     writer.call(

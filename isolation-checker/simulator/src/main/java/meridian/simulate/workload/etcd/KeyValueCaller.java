@@ -231,7 +231,18 @@ final class KeyValueCaller {
           method,
           request,
           failure.text());
+      if (!failure.is(EtcdError.TIMED_OUT)) {
+        putsOf(request.build()).forEach(oracle::refused);
+      }
       return Optional.empty();
     }
+  }
+
+  private static List<PutRequest> putsOf(Message request) {
+    return switch (request) {
+      case PutRequest put -> List.of(put);
+      case TxnRequest txn -> txn.getSuccessList().stream().map(RequestOp::getRequestPut).toList();
+      default -> List.of();
+    };
   }
 }
