@@ -47,7 +47,8 @@ public final class LeaseTasks {
       return;
     }
     Database db = session();
-    // No time counts while a renewal could not commit (rule X31).
+    // No time counts while a renewal could not commit, or get its response's revision (rule X31).
+    var _ = db.revisions().current();
     var _ = db.afterAllCommits(EtcdLeaseRows.RENEWED);
     long millis =
         db.transaction(

@@ -1,6 +1,7 @@
 package meridian.simulate.control;
 
 import static meridian.simulate.control.SimOperator.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
@@ -20,6 +22,7 @@ import meridian.client.UnknownOutcomeException;
 import meridian.commit.ParticipantMessage;
 import meridian.control.ClusterRecovery;
 import meridian.directory.Automation;
+import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.model.Lane;
@@ -29,6 +32,8 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.revision.AtRevision;
 import meridian.revision.RevisionUnavailable;
+import meridian.server.etcd.LeaseStore;
+import meridian.server.etcd.LeaseTasks;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.Observer;
 import meridian.simulate.kernel.Trace;
@@ -40,6 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /// The revisions of etcd's key space, through three gateways (rules K20 to K28). The keys `A` and
 /// `Z` and the mark lie in three shards.
@@ -327,6 +333,27 @@ class RevisionsTest {
         });
     assertInstanceOf(RetriableException.class, failure(first, db -> db.revisions().current()));
     assertInstanceOf(RetriableException.class, failure(first, db -> put(db, A)));
+  }
+
+  @Test
+  void theLeaseClockStopsWhileNoRoundSucceeds() {
+    first.call(
+        operator,
+        connection -> {
+          Database db = connection.withReservedKeys();
+          EtcdLeaseRows.granted(1, 60, 61_000).forEach(db::put);
+          var micros = new AtomicLong();
+          var tasks = new LeaseTasks(() -> true, () -> db, () -> micros.addAndGet(100_000));
+          Executable tick = tasks.chores().getFirst().work()::run;
+          assertDoesNotThrow(tick);
+          assertDoesNotThrow(tick);
+          long counted = LeaseStore.clock(db).orElseThrow();
+          assertTrue(counted > 0);
+          db.put(EtcdSpace.CLOSED, Value.EMPTY);
+          assertThrows(RetriableException.class, tick);
+          assertEquals(counted, LeaseStore.clock(db).orElseThrow());
+          return true;
+        });
   }
 
   @Test
