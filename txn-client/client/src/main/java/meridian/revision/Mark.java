@@ -31,9 +31,6 @@ final class Mark {
   private static final String OUTDATED =
       "the cluster was recovered or restored meanwhile: try again";
 
-  /// An import deletes the mark, but a write that was under way can recreate it (rule K26).
-  private static final List<Key> ROWS = List.of(EtcdSpace.MARK, EtcdSpace.CLOSED);
-
   private record Waiter(Timestamp wanted, Consumer<CallbackResult<Timestamp>> done) {}
 
   private final Session session;
@@ -100,32 +97,61 @@ final class Mark {
     return known.isBefore(session.now().minusMillis(AGE_MILLIS_MAX));
   }
 
+  /// An import deletes the mark, but a write that was under way can recreate it. So a round also
+  /// reads the row that closes the space (rule K26).
   private void read(Consumer<CallbackResult<Timestamp>> done) {
-    Steps.<Optional<Timestamp>>transact(
+    List<CallbackResult<Optional<Entry>>> answers = new ArrayList<>();
+    Consumer<CallbackResult<Optional<Entry>>> collect =
+        answer -> {
+          answers.add(answer);
+          if (answers.size() == 2) {
+            endRound(answers, done);
+          }
+        };
+    readAlone(
+        EtcdSpace.MARK,
+        row -> row.flatMap(Entry::version).ifPresentOrElse(this::saw, () -> isOutdated = true),
+        collect);
+    readAlone(EtcdSpace.CLOSED, row -> isOutdated |= row.isPresent(), collect);
+  }
+
+  /// A strict read of two keys would wait for later writers too, and always need a leader.
+  private void readAlone(
+      Key key, Consumer<Optional<Entry>> learn, Consumer<CallbackResult<Optional<Entry>>> done) {
+    Steps.<Optional<Entry>>transact(
         session,
         new CausalContext(),
         Steps.STRICT,
         (attempt, found) ->
-            attempt.getAll(
-                ROWS,
+            attempt.get(
+                key,
                 then(
                     found,
-                    rows -> {
+                    row -> {
                       isOutdated |= attempt.lastEpochId() != epoch.id();
-                      isOutdated |= rows.getLast().isPresent();
-                      found.accept(ok(rows.getFirst().flatMap(Entry::version)));
+                      found.accept(ok(row));
                     })),
         then(
             done,
-            version -> {
-              isOutdated |= version.isEmpty();
-              if (isOutdated()) {
-                done.accept(outdated());
-                return;
-              }
-              saw(version.orElseThrow());
-              publish(isOld() ? known.next() : known, done);
+            row -> {
+              learn.accept(row);
+              done.accept(ok(row));
             }));
+  }
+
+  private void endRound(
+      List<CallbackResult<Optional<Entry>>> answers, Consumer<CallbackResult<Timestamp>> done) {
+    for (CallbackResult<Optional<Entry>> answer : answers) {
+      if (answer instanceof CallbackResult.Failed<?>(var why)) {
+        done.accept(Steps.failed(why));
+        return;
+      }
+    }
+    if (isOutdated()) {
+      done.accept(outdated());
+    } else {
+      publish(isOld() ? known.next() : known, done);
+    }
   }
 
   private void raise() {

@@ -222,18 +222,18 @@ class RevisionsTest {
   }
 
   @Test
-  void aPutCostsTwoReadsAndTwoCommitsAndAQuietReadWritesNothing() {
+  void aPutCostsThreeReadsAndTwoCommitsAndAQuietReadWritesNothing() {
     put(first, A);
     operator.pause(SECONDS);
     sent.clear();
     put(first, A);
     assertEquals(
-        List.of(2L, 2L),
+        List.of(3L, 2L),
         List.of(count(ClientMessage.Read.class), count(ClientMessage.Commit.class)));
     sent.clear();
     versionOf(first, A);
     assertEquals(
-        List.of(2L, 0L),
+        List.of(3L, 0L),
         List.of(count(ClientMessage.Read.class), count(ClientMessage.Commit.class)));
   }
 
@@ -245,7 +245,7 @@ class RevisionsTest {
     sent.clear();
     startPuts(first, "b", 64, revisions);
     awaitDistinct(revisions, 128);
-    assertTrue(count(ClientMessage.Read.class) <= 2, () -> count(ClientMessage.Read.class) + "");
+    assertTrue(count(ClientMessage.Read.class) <= 4, () -> count(ClientMessage.Read.class) + "");
     assertTrue(count(ClientMessage.Commit.class) <= 64 + 4);
   }
 
