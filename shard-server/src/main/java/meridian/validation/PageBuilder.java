@@ -101,11 +101,7 @@ public final class PageBuilder implements VersionStore.Visitor, VersionStore.Pas
       fingerprint += Tally.hash(key, version.ts());
       return false;
     }
-    Value value =
-        range.projection() instanceof Projection.Prefixes
-                || range.projection() == Projection.Plain.KEYS
-            ? Value.EMPTY
-            : version.value().get();
+    Value value = range.projection().valueOf(version.value().get());
     rows.add(new Reading.Row(key, value, version.ts(), version.lifetime()));
     bytes += key.size() + value.size() + version.lifetime().sizeBytes();
     Optional<Key> prefix = range.projection().prefixOf(key);

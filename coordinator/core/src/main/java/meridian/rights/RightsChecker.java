@@ -60,9 +60,7 @@ public final class RightsChecker {
           complaint(user, Right.WRITE, renewal.held(), KeyRange::point)
               .or(() -> complaint(user, Right.WRITE, renewal.others(), KeyRange::point));
       case ClientMessage.Poll m -> complaint(user, Right.READ, List.of(m.spec()), WatchSpec::range);
-      case ClientMessage.Commit m ->
-          complaint(user, Right.READ, m.reads(), read -> read.observed().range())
-              .or(() -> complaintAboutWrites(user, m.writes()));
+      case ClientMessage.Commit m -> complaint(user, m, false);
       case ClientMessage.Locate m ->
           complaint(user, m.isWrite() ? Right.WRITE : Right.READ, m.ranges(), keys -> keys);
       case ClientMessage.ToStage(_, _, _, StageRequest.Read read, _) ->
@@ -73,7 +71,7 @@ public final class RightsChecker {
               "user %s may not read or write any key: an administrator can allow it"
                   .formatted(user.name()));
       // Like a transaction's id, that of a stage is known only to its client.
-      case ClientMessage.ToStage m -> m.asCommit().flatMap(block -> refusal(user, block));
+      case ClientMessage.ToStage m -> m.asCommit().flatMap(block -> complaint(user, block, true));
       case ClientMessage.Execute m -> complaint(user, m.call().footprint());
       // Transaction ids are unguessable, so a caller that has one began the transaction or was
       // given its id.
@@ -93,6 +91,10 @@ public final class RightsChecker {
       case ClientMessage.RemoveProcedure m -> complaintUnlessAdmin(user);
       case ClientMessage.ChangeAccess m -> complaint(user, m);
       case ClientMessage.FeedRequest m -> complaintAboutFeed(user, m);
+      case ClientMessage.AskTickets m -> Optional.empty();
+      // Its handler checks the rights to the keys of a lease.
+      case ClientMessage.EtcdRequest m ->
+          EtcdRights.complaint(user, m).flatMap(RightsChecker::denied);
       case ClientMessage.OfMetadata m ->
           user.isAdmin()
               ? Optional.empty()
@@ -182,10 +184,18 @@ public final class RightsChecker {
                 .formatted(user.name()));
   }
 
+  private static Optional<Complaint> complaint(
+      User user, ClientMessage.Commit commit, boolean isBlock) {
+    return complaint(user, Right.READ, commit.reads(), read -> read.observed().range())
+        .or(() -> complaintAboutWrites(user, commit.writes()))
+        .or(() -> EtcdRights.complaint(user, commit, isBlock).flatMap(RightsChecker::denied));
+  }
+
   private static Optional<Complaint> complaint(User user, Footprint footprint) {
     return complaint(user, Right.READ, footprint.reads(), KeyRange::point)
         .or(() -> complaint(user, Right.WRITE, footprint.writes(), KeyRange::point))
-        .or(() -> LeaseRights.complaint(user, footprint).flatMap(RightsChecker::denied));
+        .or(() -> LeaseRights.complaint(user, footprint).flatMap(RightsChecker::denied))
+        .or(() -> EtcdRights.complaint(user, footprint).flatMap(RightsChecker::denied));
   }
 
   private static <T> Optional<Complaint> complaint(
@@ -195,7 +205,7 @@ public final class RightsChecker {
       if (!KeyRange.NONE.equals(keys)
           && !user.may(right, keys)
           && !user.owns(keys)
-          && !user.shares(right, keys)) {
+          && !EtcdRights.shares(user, right, keys)) {
         return Optional.of(denial(user, right, keys));
       }
     }

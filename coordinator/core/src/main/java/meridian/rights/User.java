@@ -63,6 +63,11 @@ public record User(
   /// one, it returns all keys, which only an administrator can write.
   KeyRange grantToWrite(Key key) {
     KeyRange point = KeyRange.point(key);
+    if (key.startsWith(EtcdLeaseRows.ATTACHED)
+        && !may(Right.WRITE, point)
+        && EtcdRights.shares(this, Right.WRITE, point)) {
+      return grantToWrite(EtcdLeaseRows.attachedKey(key));
+    }
     Stream<Key> granted =
         Stream.concat(Stream.of(point), SqlSpace.outsideTablespace(point).stream())
             .flatMap(
@@ -98,30 +103,14 @@ public record User(
         && allGrants().anyMatch(some -> some.cover(Right.WRITE, KeyRange.NONE));
   }
 
-  /// Whether these keys are bookkeeping rows of etcd's API, which the users of its keys share (rule
-  /// K27). Those who only read may write the mark alone, and do not see the leases.
-  boolean shares(Right right, KeyRange keys) {
-    if (!keys.start().startsWith(EtcdSpace.ROOT)
-        || right == Right.ADMIN
-        || !KeyRange.prefix(EtcdSpace.ROOT).covers(keys)
-        || keys.overlaps(KeyRange.prefix(EtcdSpace.KEYS))
-        || (right == Right.WRITE && keys.contains(EtcdSpace.CLOSED))) {
-      return false;
-    }
-    if (right == Right.WRITE && keys.overlaps(KeyRange.prefix(EtcdLeaseRows.ATTACHED))) {
-      // The end of a lease deletes the keys that these rows name.
-      return keys.isPoint()
-          && keys.start().size() >= EtcdLeaseRows.ATTACHED.size() + Long.BYTES
-          && may(right, KeyRange.point(EtcdLeaseRows.attachedKey(keys.start())));
-    }
-    boolean isForReaders =
-        right == Right.READ
-            ? !keys.overlaps(KeyRange.prefix(EtcdSpace.LEASES))
-            : keys.equals(KeyRange.point(EtcdSpace.MARK));
-    return allGrants()
-        .flatMap(some -> some.all().stream())
-        .filter(grant -> grant.prefix().startsWith(EtcdSpace.KEYS))
-        .anyMatch(grant -> isForReaders || isGranted(Right.WRITE, KeyRange.prefix(grant.prefix())));
+  /// Whether this user has a right to at least one of etcd's keys.
+  boolean usesEtcd(Right right) {
+    return may(right, KeyRange.prefix(EtcdSpace.KEYS))
+        || allGrants()
+            .flatMap(some -> some.all().stream())
+            .anyMatch(
+                grant ->
+                    grant.prefix().startsWith(EtcdSpace.KEYS) && grant.right().includes(right));
   }
 
   public List<String> roleNames() {

@@ -70,6 +70,8 @@ class EveryRequestTest {
               1, new ShardId(1), TXN, new StageRequest.Rollback(1, TXN, 0), 0),
           new ClientMessage.FindProcedure(1, "f", 0),
           new ClientMessage.ListProcedures(1),
+          new ClientMessage.AskTickets(1),
+          ClientMessage.EtcdRequest.of(ClientMessage.EtcdRequest.Action.REVOKE, 1),
           new ClientMessage.ChangeAccess(1, "eve", List.of(AccessChange.atLeast(KEY, Access.READ))),
           feed(ClientMessage.FeedRequest.Action.FIND),
           new ClientMessage.ReadMetadata(1, Timestamp.ZERO, KEY),
@@ -121,7 +123,7 @@ class EveryRequestTest {
   void whoHasNoRightsMayOnlySayWhatTouchesNothing() {
     User eve = new User("eve", "hash", false, new TreeSet<>());
     assertEquals(
-        new TreeSet<>(List.of("FindProcedure", "Hello", "ListProcedures", "Resolve")),
+        new TreeSet<>(List.of("AskTickets", "FindProcedure", "Hello", "ListProcedures", "Resolve")),
         mayBeSaidBy(eve));
     assertEquals(Set.of(), mayBeSaidBy(User.UNAUTHENTICATED));
     assertEquals(ALL.size(), mayBeSaidBy(new User("root", "", true, new TreeSet<>())).size());

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,9 +15,11 @@ import meridian.model.ChangeFeed;
 import meridian.model.Complaint;
 import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
+import meridian.model.EtcdValue;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lane;
 import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
@@ -90,11 +94,82 @@ class RightsCheckerTest {
     assertEquals(List.of(), writable(ADA, keys));
     assertEquals(keys.subList(0, 3), readable(reader, keys));
     assertEquals(List.of(EtcdSpace.MARK), writable(reader, keys));
-    assertEquals(keys.subList(0, 7), readable(writer, keys));
-    assertEquals(
-        List.of(EtcdSpace.MARK, EtcdSpace.COMPACTION, EtcdLeaseRows.state(1), ownRow),
-        writable(writer, keys));
+    assertEquals(keys.subList(0, 5), readable(writer, keys));
+    assertEquals(List.of(EtcdSpace.MARK, EtcdSpace.COMPACTION, ownRow), writable(writer, keys));
     assertTrue(reading(writer, KeyRange.prefix(EtcdSpace.ROOT)).isPresent());
+  }
+
+  private static boolean commits(User user, boolean hasLane, Write write) {
+    var commit =
+        new ClientMessage.Commit(
+            1,
+            TXN,
+            List.of(),
+            List.of(write),
+            EtcdSpace.timestamp(100),
+            1,
+            Isolation.SERIALIZABLE,
+            Timestamp.ZERO,
+            Optional.empty(),
+            Optional.of(Lane.of(0, EtcdSpace.timestamp(10_000))).filter(_ -> hasLane));
+    return RightsChecker.refusal(user, commit).isEmpty();
+  }
+
+  @Test
+  void aUserOfEtcdsKeysWritesThemOnlyAsAGatewayWould() {
+    Key key = EtcdSpace.stored(new byte[] {'a'});
+    Key lane = Key.wrap(Arrays.copyOf(EtcdSpace.LANES.unsafeBytes(), EtcdSpace.LANES.size() + 1));
+    var user = new User("w", "hash", false, new TreeSet<>(List.of(new Grant(Right.WRITE, key))));
+    var importer =
+        new User(
+            "i", "hash", false, new TreeSet<>(List.of(new Grant(Right.WRITE, EtcdSpace.ROOT))));
+    EtcdValue value = EtcdValue.created(0, ByteBuffer.allocate(1));
+    Key attached = EtcdLeaseRows.attached(1, key);
+    List<KeyRange> granted =
+        RightsChecker.granted(user, List.of(new Write.Delete(key), new Write.Delete(attached)));
+    for (Write write :
+        List.of(
+            new Write.Put(key, value.encode()),
+            new Write.Delete(key),
+            new Write.Put(attached, Value.EMPTY),
+            new Write.Staged(TXN, 1, 0, KeyRange.point(key), List.of(), granted))) {
+      assertEquals(
+          List.of(true, false, true),
+          List.of(
+              commits(user, true, write),
+              commits(user, false, write),
+              commits(importer, false, write)),
+          write::toString);
+    }
+    for (Write write :
+        List.of(
+            new Write.Put(EtcdSpace.MARK, Value.EMPTY),
+            new Write.Put(EtcdSpace.COMPACTION, Value.number(100)),
+            new Write.Put(
+                lane, Value.number(EtcdSpace.timestamp(100).plusMillis(20_000).packed())))) {
+      assertTrue(commits(user, false, write), write::toString);
+    }
+    for (Write write :
+        List.of(
+            new Write.Put(key, Value.utf8("no header")),
+            new Write.Put(key, value.committedAt(EtcdSpace.timestamp(7)).encode()),
+            new Write.Add(key, 1),
+            new Write.DeleteRange(KeyRange.prefix(key)),
+            new Write.Delete(EtcdSpace.MARK),
+            new Write.Put(EtcdSpace.MARK, Value.number(1)),
+            new Write.Delete(EtcdSpace.EPOCH),
+            new Write.Put(EtcdSpace.COMPACTION, Value.number(101)),
+            new Write.Put(lane, Value.number(0)),
+            new Write.Put(lane, Value.number(Long.MAX_VALUE)),
+            new Write.Put(EtcdSpace.MEMBERS.next(), Value.EMPTY),
+            new Write.Put(EtcdLeaseRows.CLOCK, Value.EMPTY),
+            new Write.Put(EtcdLeaseRows.deadline(1), Value.EMPTY),
+            new Write.Delete(EtcdLeaseRows.state(1)))) {
+      assertEquals(
+          List.of(false, true),
+          List.of(commits(user, true, write), commits(importer, true, write)),
+          write::toString);
+    }
   }
 
   private static List<Key> readable(User user, List<Key> keys) {
@@ -103,7 +178,11 @@ class RightsCheckerTest {
 
   private static List<Key> writable(User user, List<Key> keys) {
     return keys.stream()
-        .filter(key -> committing(user, List.of(), List.of(new Write.Delete(key))).isEmpty())
+        .filter(
+            key ->
+                RightsChecker.refusal(
+                        user, new ClientMessage.Locate(1, List.of(KeyRange.point(key)), true))
+                    .isEmpty())
         .toList();
   }
 

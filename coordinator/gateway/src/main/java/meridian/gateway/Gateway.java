@@ -106,7 +106,12 @@ public final class Gateway implements AutoCloseable {
   public HostPort listenForEtcd(Vertx vertx, HostPort address) throws IOException {
     var options =
         new EtcdPort.Options(
-            address, certificates, budget, PortLimits.DEFAULT, link::whyCutOff, this::whyNotReady);
+            address,
+            certificates,
+            MessageBudget.forEtcd(),
+            PortLimits.DEFAULT,
+            link::whyCutOff,
+            this::whyNotReady);
     etcd = Optional.of(new EtcdServer(vertx, options, config.etcdAdvertised(), callers));
     return etcd.orElseThrow().address();
   }

@@ -6,6 +6,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import meridian.model.AbortReason;
+import meridian.model.EtcdLeaseRows;
+import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -61,18 +63,23 @@ public final class FullDiskPolicy {
   /// Returns why a shard refuses the writes that it does not admit.
   public static AbortReason reason(ShardId shard, List<NodeId> full) {
     String nodes = full.stream().map(NodeId::toString).collect(Collectors.joining(" and of "));
-    return AbortReason.of(
-        AbortReason.Kind.OVERLOADED,
-        "the disk of "
-            + nodes
-            + " is full, and "
-            + shard
-            + " takes nothing but deletions: free some space there, or delete keys");
+    return AbortReason.fullDisk(nodes, shard);
   }
 
   private static boolean isBookkeeping(Write.Put put) {
     Key key = withoutDatabase(put.key());
-    return PREFIXES.stream().anyMatch(key::startsWith) || isTableStamp(key) || endsLease(put);
+    return PREFIXES.stream().anyMatch(key::startsWith)
+        || isTableStamp(key)
+        || endsLease(put)
+        || servesEtcd(key);
+  }
+
+  /// Reads, deletions and renewals of etcd's API overwrite these rows.
+  private static boolean servesEtcd(Key key) {
+    return key.startsWith(EtcdSpace.ROOT)
+        && !key.startsWith(EtcdSpace.KEYS)
+        && !key.startsWith(EtcdLeaseRows.ATTACHED)
+        && !EtcdLeaseRows.STATES.contains(key);
   }
 
   /// Turns a key of a created SQL database into the corresponding key of the default one.

@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import meridian.model.Access;
 import meridian.model.AccessChange;
@@ -319,6 +320,25 @@ public final class Database implements AutoCloseable {
           false,
           done -> driver.runInSession(session -> session.askAccess(part, isWrite, micros, done)));
     }
+  }
+
+  /// Internal: returns substitutes for this connection's password or token.
+  public ClientMessage.Tickets tickets() {
+    return askForEtcd(ClientMessage.AskTickets::new, ClientMessage.Tickets.class);
+  }
+
+  /// Internal: has a server work on the leases or members of etcd's API.
+  public ClientMessage.EtcdReply send(ClientMessage.EtcdRequest request) {
+    return askForEtcd(request::withId, ClientMessage.EtcdReply.class);
+  }
+
+  private <T extends ClientMessage.Reply> T askForEtcd(
+      LongFunction<ClientMessage.OfDirectory> request, Class<T> replyType) {
+    long micros = micros(options.timeout());
+    return driver.await(
+        request.apply(0).isChange(),
+        done ->
+            driver.runInSession(session -> session.askForEtcd(request, replyType, micros, done)));
   }
 
   /// Returns an object for backing up and restoring the cluster's users, settings and procedures as

@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
+import meridian.model.Key;
 import meridian.model.RefusalDetail;
 import meridian.revision.AtRevision;
 import meridian.revision.Body;
@@ -76,8 +77,13 @@ public final class Revisions {
   /// Runs a strictly serializable transaction, which may write reserved keys. If it writes, it gets
   /// a revision of its own, and returns once that is published.
   public <T> AtRevision<T> write(Function<Transaction, T> work) {
+    return write(Optional.empty(), work);
+  }
+
+  /// Like [#write(Function)], but after this connection's earlier writes that have named the key.
+  public <T> AtRevision<T> write(Optional<Key> key, Function<Transaction, T> work) {
     return new Call<T>(work)
-        .run(true, (session, call) -> session.write(memory, options, call, call::end));
+        .run(true, (session, call) -> session.write(key, memory, options, call, call::end));
   }
 
   /// Like [#read], without a thread. The body runs with the connection locked.
@@ -89,8 +95,9 @@ public final class Revisions {
   }
 
   /// Like [#write], in the manner of [#startRead].
-  public <T> void startWrite(Body<T> body, Consumer<Supplier<AtRevision<T>>> done) {
-    start(session -> session.write(memory, options, body, deferred(done)));
+  public <T> void startWrite(
+      Optional<Key> key, Body<T> body, Consumer<Supplier<AtRevision<T>>> done) {
+    start(session -> session.write(key, memory, options, body, deferred(done)));
   }
 
   private static <T> Consumer<CallbackResult<T>> deferred(Consumer<Supplier<T>> done) {

@@ -12,6 +12,9 @@ import java.util.Optional;
 ///   member. That lasts for the rest of the day, so a retry would only delay the error
 public record AbortReason(
     Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail, boolean isQuotaSpent) {
+  private static final String FULL_DISK_REMEDY =
+      " takes nothing but deletions: free some space there, or delete keys";
+
   /// The cause of an abort, which determines whether a retry can succeed.
   public enum Kind {
     /// Data that the transaction read has since been overwritten.
@@ -77,6 +80,17 @@ public record AbortReason(
   /// Returns the reason for a member of a federation that has used its quota.
   public static AbortReason quotaSpent(String detail) {
     return new AbortReason(Kind.OVERLOADED, Optional.empty(), Optional.empty(), detail, true);
+  }
+
+  /// Returns the reason for a write that a shard refuses because the disks of some nodes are full.
+  public static AbortReason fullDisk(String nodes, ShardId shard) {
+    return of(
+        Kind.OVERLOADED, "the disk of " + nodes + " is full, and " + shard + FULL_DISK_REMEDY);
+  }
+
+  /// Whether an error's message reports [#fullDisk]. Logged aborts have no other mark of it.
+  public static boolean reportsFullDisk(String message) {
+    return message.contains(FULL_DISK_REMEDY);
   }
 
   /// Returns a reason with no key and no conflicting transaction.

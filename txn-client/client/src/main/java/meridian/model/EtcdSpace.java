@@ -35,6 +35,10 @@ public final class EtcdSpace {
   /// meanwhile. Each round reads it, so it lies beside the mark.
   public static final Key CLOSED = key("mark/closed");
 
+  /// The refusal of a cluster whose upgrade is unfinished.
+  public static final String NEEDS_UPGRADE =
+      "etcd's API needs the newest cluster version: run `meridian admin upgrade finish`";
+
   /// The timestamp of revision 0, which is the start of 2023. Revisions stay below 2^53, and so fit
   /// a `double`, until 2057. They exceed all that a real etcd can have reached.
   private static final long ORIGIN = Timestamp.ofMillis(1_672_531_200_000L).packed();

@@ -53,14 +53,28 @@ public record EtcdValue(
             .array());
   }
 
+  /// Whether a row is well formed, and takes its revision from its commit.
+  public static boolean isNew(Value row) {
+    return isWellFormed(row) && decode(row).modRevision() == 0;
+  }
+
+  /// Whether a row is well formed, and names a lease.
+  public static boolean hasLease(Value row, long lease) {
+    return isWellFormed(row) && decode(row).lease() == lease;
+  }
+
+  private static boolean isWellFormed(Value row) {
+    return row.size() >= HEADER_BYTES && row.unsafeBytes()[0] == FORMAT;
+  }
+
   /// @throws IllegalArgumentException if the row was not written by [#encode]
   public static EtcdValue decode(Value row) {
-    ByteBuffer in = ByteBuffer.wrap(row.unsafeBytes());
-    if (in.remaining() < HEADER_BYTES || in.get() != FORMAT) {
+    if (!isWellFormed(row)) {
       throw new IllegalArgumentException(
           "a row under %s is not in the format of etcd's keys: delete it"
               .formatted(EtcdSpace.KEYS));
     }
+    ByteBuffer in = ByteBuffer.wrap(row.unsafeBytes()).position(1);
     return new EtcdValue(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.slice());
   }
 }

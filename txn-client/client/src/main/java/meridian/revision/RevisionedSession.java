@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import meridian.model.EtcdSpace;
+import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
@@ -22,10 +23,12 @@ public final class RevisionedSession {
   private final Session session;
   private final Rounds<Space> openings = new Rounds<>(this::open);
   private final Rounds<Long> compactions = new Rounds<>(this::readCompaction);
+  private final WriteQueues queues;
   private Optional<Space> opened = Optional.empty();
 
   public RevisionedSession(Session session) {
     this.session = session;
+    this.queues = new WriteQueues(task -> session.after(0, task));
   }
 
   /// Reports a revision that is at least every revision that any client has seen before this call.
@@ -82,6 +85,28 @@ public final class RevisionedSession {
       Body<T> body,
       Consumer<CallbackResult<AtRevision<T>>> done) {
     new RevisionedCall<>(this, memory.withReservedKeys(), options, body, done).write();
+  }
+
+  /// Like [#write], but after this connection's earlier writes that have named the same key. The
+  /// wait counts against the timeout.
+  public <T> void write(
+      Optional<Key> key,
+      CausalContext memory,
+      TxnOptions options,
+      Body<T> body,
+      Consumer<CallbackResult<AtRevision<T>>> done) {
+    if (key.isEmpty()) {
+      write(memory, options, body, done);
+      return;
+    }
+    Consumer<CallbackResult<AtRevision<T>>> leave =
+        result -> {
+          queues.leave(key.get());
+          done.accept(result);
+        };
+    queues.enter(
+        key.get(),
+        new RevisionedCall<>(this, memory.withReservedKeys(), options, body, leave)::write);
   }
 
   Session session() {

@@ -68,8 +68,7 @@ final class SpaceOpener {
           "federations and learners do not serve etcd's API: connect to an ordinary cluster");
     }
     if (!isUpgraded) {
-      throw new InvalidRequest(
-          "etcd's API needs the newest cluster version: run `meridian admin upgrade finish`");
+      throw new InvalidRequest(EtcdSpace.NEEDS_UPGRADE);
     }
   }
 
@@ -154,6 +153,7 @@ final class SpaceOpener {
 
   /// Records the epoch and compacts up to a revision, unless another connection was first.
   private void enter(Mark mark, long compaction) {
+    memory.saw(EtcdSpace.timestamp(compaction)); // Servers refuse a compaction of the future.
     Steps.<Mark>transact(
         session,
         memory,

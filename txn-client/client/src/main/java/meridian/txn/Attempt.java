@@ -453,7 +453,9 @@ public final class Attempt {
     requireRunning();
     var _ = buffer.scan(range.keys(), range.limit(), range.reverse()); // rejects invalid ones
     Invariant.check(
-        range.projection() != Projection.Plain.ROWS || buffer.isReadOnly(),
+        (range.projection() != Projection.Plain.ROWS
+                && range.projection() != Projection.Plain.HEADERS)
+            || buffer.isReadOnly(),
         "a stretch of rows would miss the transaction's writes");
     var reader = new StretchReader(buffer, range);
     Consumer<Reading.Page> taker =

@@ -28,6 +28,7 @@ import meridian.model.StageAnswer;
 import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.Value;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
 import meridian.program.Procedure;
@@ -352,7 +353,80 @@ public sealed interface ClientMessage extends Message {
         case FeedRequest m -> m.action() != FeedRequest.Action.FIND;
         case FindProcedure m -> false;
         case ListProcedures m -> false;
+        case AskTickets m -> false;
+        case EtcdRequest m ->
+            m.action() == EtcdRequest.Action.GRANT || m.action() == EtcdRequest.Action.REVOKE;
       };
+    }
+  }
+
+  /// Asks for substitutes of the stream's password or token (rule K29). Requires this release's
+  /// cluster version.
+  record AskTickets(long id) implements OfDirectory {}
+
+  /// Answers AskTickets.
+  ///
+  /// @param brief a ticket that expires within minutes
+  /// @param lasting for a gateway, a ticket that lasts as long as the secret; otherwise `brief`
+  /// @param millisLeft the time for which `brief` is valid. It never outlasts the stream's own
+  ///   login
+  record Tickets(long id, String brief, String lasting, long millisLeft) implements Reply {
+    @Override
+    public String toString() {
+      return "Tickets[id=" + id + "]";
+    }
+  }
+
+  /// Asks a server to use rows of etcd's API that the user may not use itself (rule X37). Requires
+  /// this release's cluster version.
+  ///
+  /// @param ids those of leases, or that of a gateway
+  record EtcdRequest(long id, EtcdRequest.Action action, List<Long> ids, long seconds, Value data)
+      implements OfDirectory {
+    public static final int IDS_MAX = 500;
+
+    /// What to do. The order defines the wire format.
+    public enum Action {
+      /// Creates a lease for `seconds`, unless it exists.
+      GRANT,
+      /// Renews leases.
+      RENEW,
+      /// Ends a lease with its keys, if it exists.
+      REVOKE,
+      /// Returns some keys of a lease, from the client's key in `data` on.
+      LIST_KEYS,
+      /// Fails unless the user may write all keys of a lease.
+      CHECK_KEYS,
+      /// Lists a gateway as the member in `data`, and retains the revisions until their compaction.
+      ANNOUNCE
+    }
+
+    public EtcdRequest {
+      ids = List.copyOf(ids);
+    }
+
+    public static EtcdRequest of(EtcdRequest.Action action, long subject) {
+      return new EtcdRequest(0, action, List.of(subject), 0, Value.EMPTY);
+    }
+
+    public EtcdRequest withData(byte[] bytes) {
+      return new EtcdRequest(id, action, ids, seconds, Value.wrap(bytes));
+    }
+
+    public EtcdRequest withId(long other) {
+      return new EtcdRequest(other, action, ids, seconds, data);
+    }
+  }
+
+  /// Answers EtcdRequest.
+  ///
+  /// @param revision that of a grant or revocation; 0 if it has changed nothing
+  /// @param seconds the time to live of each renewed lease; 0 for one that has ended
+  /// @param keys stored keys; none after the last
+  record EtcdReply(long id, long revision, List<Long> seconds, List<Key> keys) implements Reply {
+    public EtcdReply {
+      seconds = List.copyOf(seconds);
+      keys = List.copyOf(keys);
     }
   }
 
@@ -375,7 +449,7 @@ public sealed interface ClientMessage extends Message {
   /// message.
   ///
   /// @param feed the feed to act on; FIND uses only its name
-  record FeedRequest(long id, Action action, ChangeFeed feed) implements OfDirectory {
+  record FeedRequest(long id, FeedRequest.Action action, ChangeFeed feed) implements OfDirectory {
     /// What to do with the feed.
     public enum Action {
       FIND,

@@ -2,8 +2,10 @@ package meridian.txn;
 
 import java.util.Arrays;
 import java.util.Optional;
+import meridian.model.EtcdValue;
 import meridian.model.Key;
 import meridian.model.Limits;
+import meridian.model.Value;
 
 /// What a read needs of a range's rows. A server may answer any projection with whole rows, as
 /// learners and release 0.5.0 do, and the client then computes the result itself (rule S25).
@@ -17,7 +19,10 @@ public sealed interface Projection {
     /// A [Tally] instead of rows.
     COUNT,
     /// [RangeSizes] instead of rows. They are estimates, which no commit validates.
-    SIZES
+    SIZES,
+    /// Rows whose values may be cut after [EtcdValue#HEADER_BYTES]. Only for transactions without
+    /// writes.
+    HEADERS
   }
 
   /// The first key of each group of keys that are equal up to a delimiter, without its value.
@@ -43,6 +48,14 @@ public sealed interface Projection {
       }
       return Optional.empty();
     }
+  }
+
+  /// Returns as much of a value as the read needs.
+  default Value valueOf(Value whole) {
+    if (this == Plain.HEADERS && whole.size() > EtcdValue.HEADER_BYTES) {
+      return Value.wrap(Arrays.copyOf(whole.unsafeBytes(), EtcdValue.HEADER_BYTES));
+    }
+    return this == Plain.KEYS || this instanceof Prefixes ? Value.EMPTY : whole;
   }
 
   /// Returns the prefix that stands for a key, if the read needs no other key with that prefix.

@@ -15,6 +15,7 @@ import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ClusterEpoch;
 import meridian.model.Digest;
+import meridian.model.EtcdSpace;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -210,6 +211,7 @@ public final class Session {
       case ClientMessage.AccessChanged changed -> {}
       case ClientMessage.MetadataPage page -> {}
       case ClientMessage.FeedReply feed -> {}
+      case ClientMessage.Tickets _, ClientMessage.EtcdReply _ -> {}
     }
     lostCommits.observe(reply, sequence);
     ClientMessage.Reply checked = lostSnapshots.checked(endpoint, reply);
@@ -312,6 +314,30 @@ public final class Session {
                         : Optional.empty(),
                 now -> {},
                 done));
+  }
+
+  /// Sends a request of etcd's API, which servers of earlier releases could not decode.
+  public <T extends ClientMessage.Reply> void askForEtcd(
+      LongFunction<ClientMessage.OfDirectory> request,
+      Class<T> replyType,
+      long timeoutMicros,
+      Consumer<CallbackResult<T>> done) {
+    var callbacks =
+        new DirectoryRequester.ReplyCallbacks<T>(
+            reply -> Optional.of(reply).filter(replyType::isInstance).map(replyType::cast),
+            _ -> {},
+            done);
+    askIsUpgraded(
+        timeoutMicros,
+        answer -> {
+          switch (answer) {
+            case CallbackResult.Failed<Boolean>(var why) -> callbacks.fail(why);
+            case CallbackResult.Ok<Boolean>(var isUpgraded) when isUpgraded ->
+                new DirectoryRequester(this, requests).ask(request, timeoutMicros, callbacks);
+            case CallbackResult.Ok<Boolean> _ ->
+                callbacks.fail(new InvalidRequest(EtcdSpace.NEEDS_UPGRADE));
+          }
+        });
   }
 
   /// Fails unless the user may read, or write, some ranges. A coordinator checks that before it

@@ -123,9 +123,10 @@ final class StretchReader {
   }
 
   private Row projected(Row row, Optional<Key> prefix) {
-    return prefix.isEmpty() && (asked.projection() == Plain.ROWS || row.value().size() == 0)
+    Value value = asked.projection().valueOf(row.value());
+    return prefix.isEmpty() && value.size() == row.value().size()
         ? row
-        : new Row(prefix.orElse(row.key()), Value.EMPTY, row.version(), row.lifetime());
+        : new Row(prefix.orElse(row.key()), value, row.version(), row.lifetime());
   }
 
   private boolean isFull() {

@@ -90,6 +90,10 @@ public final class ClientCodec {
       case ClientMessage.Located m -> out.message(51, m, StageCallCodec::located);
       case ClientMessage.ToStage m -> out.message(52, m, StageCallCodec::toStage);
       case ClientMessage.FromStage m -> out.message(53, m, StageCallCodec::fromStage);
+      case ClientMessage.AskTickets m -> out.message(60, m.id(), (ask, id) -> ask.number(1, id));
+      case ClientMessage.Tickets m -> out.message(61, m, EtcdCodec::tickets);
+      case ClientMessage.EtcdRequest m -> out.message(62, m, EtcdCodec::request);
+      case ClientMessage.EtcdReply m -> out.message(63, m, EtcdCodec::reply);
       case Welcome welcome -> out.message(5, welcome, ClientCodec::welcome);
       case ReadDone done -> out.message(6, done, ClientCodec::readDone);
       case Ended ended -> out.message(7, ended, ClientCodec::ended);
@@ -131,6 +135,10 @@ public final class ClientCodec {
       case 51 -> in.message(51, StageCallCodec::located);
       case 52 -> in.message(52, StageCallCodec::toStage);
       case 53 -> in.message(53, StageCallCodec::fromStage);
+      case 60 -> in.message(60, ask -> new ClientMessage.AskTickets(ask.number(1)));
+      case 61 -> in.message(61, EtcdCodec::tickets);
+      case 62 -> in.message(62, EtcdCodec::request);
+      case 63 -> in.message(63, EtcdCodec::reply);
       default -> throw ModelCodec.unknownCase(in);
     };
   }

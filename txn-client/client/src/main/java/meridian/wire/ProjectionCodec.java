@@ -19,6 +19,7 @@ final class ProjectionCodec {
       case Plain.KEYS -> out.flag(4, true);
       case Plain.COUNT -> out.flag(5, true);
       case Plain.SIZES -> out.flag(6, true);
+      case Plain.HEADERS -> out.flag(8, true);
       case Projection.Prefixes prefixes -> out.message(7, prefixes, ProjectionCodec::prefixes);
     }
   }
@@ -33,7 +34,10 @@ final class ProjectionCodec {
     if (in.flag(6)) {
       return Plain.SIZES;
     }
-    return in.has(7) ? in.message(7, ProjectionCodec::prefixes) : Plain.ROWS;
+    if (in.has(7)) {
+      return in.message(7, ProjectionCodec::prefixes);
+    }
+    return in.flag(8) ? Plain.HEADERS : Plain.ROWS;
   }
 
   private static void prefixes(WireWriter out, Projection.Prefixes prefixes) {

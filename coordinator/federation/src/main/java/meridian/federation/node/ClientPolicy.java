@@ -80,6 +80,8 @@ final class ClientPolicy implements RequestAuthorizer {
           unsupported("transactions beyond the limits of one commit", "split the transaction");
       case ClientMessage.FeedRequest _ ->
           unsupported("change feeds", "use a watch, and resume it from its token");
+      case ClientMessage.AskTickets _, ClientMessage.EtcdRequest _ ->
+          unsupported("requests of etcd's API", "connect to an ordinary cluster");
       case ClientMessage.ChangeAccess _ ->
           unsupported("users and grants", "the configuration has each member's rights");
       case ClientMessage.CreateProcedure create when agreed(create.procedure()).isPresent() ->
@@ -190,6 +192,8 @@ final class ClientPolicy implements RequestAuthorizer {
           new ClientMessage.MetadataPage(metadata.id(), List.of());
       case ClientMessage.RemoveProcedure _,
           ClientMessage.ChangeAccess _,
+          ClientMessage.AskTickets _,
+          ClientMessage.EtcdRequest _,
           ClientMessage.FeedRequest _ ->
           throw new IllegalStateException("not refused: " + request);
     };

@@ -21,6 +21,13 @@ public final class MessageBudget {
     return new MessageBudget(Math.max(MESSAGE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8));
   }
 
+  /// Creates a budget of three eighths of the heap, because etcd's clients read whole ranges in one
+  /// response. A protobuf message must stay below 2 GiB.
+  public static MessageBudget forEtcd() {
+    long share = Runtime.getRuntime().maxMemory() / 8 * 3;
+    return new MessageBudget(Math.clamp(share, MESSAGE_BYTES_MAX, Integer.MAX_VALUE));
+  }
+
   public long limitBytes() {
     return limitBytes;
   }

@@ -5,14 +5,11 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
-import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.LoginFailure;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.etcd.cluster.ClusterService;
-import meridian.gateway.etcd.cluster.History;
 import meridian.gateway.etcd.cluster.Members;
 import meridian.gateway.etcd.port.EtcdPort;
 import meridian.gateway.etcd.port.Logins;
@@ -64,16 +61,9 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   private void keepUp() {
-    boolean hasWarned = false;
     try {
       while (true) {
-        boolean isListed = attempt(members::renew).orElse(false);
-        if (isListed && !attempt(History::retain).orElse(true) && !hasWarned) {
-          hasWarned = true;
-          LOG.log(
-              Level.WARNING,
-              "no caller may keep the history of etcd's keys, so old revisions may end before they are compacted: allow one with `meridian admin user allow NAME --admin-of 0xff657463642f6b2f`");
-        }
+        boolean isListed = announce();
         Thread.sleep(isListed ? Members.RENEWAL_PERIOD : RETRY_PERIOD);
       }
     } catch (InterruptedException closed) {
@@ -81,13 +71,12 @@ public final class EtcdServer implements AutoCloseable {
     }
   }
 
-  /// Returns whether some caller has the rights for the work; empty if the cluster has failed it.
-  private Optional<Boolean> attempt(Consumer<Database> work) {
+  private boolean announce() {
     try {
-      return Optional.of(logins.borrow(work));
+      return logins.borrow(members::renew);
     } catch (MeridianException | LoginFailure failure) {
       LOG.log(Level.DEBUG, "the upkeep of etcd's API will be repeated", failure);
-      return Optional.empty();
+      return false;
     }
   }
 

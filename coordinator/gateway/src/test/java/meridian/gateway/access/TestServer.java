@@ -20,7 +20,7 @@ import meridian.server.NodeStarter;
 import meridian.server.host.HostedNode;
 import meridian.tls.TlsFiles;
 
-/// A cluster of one real server in this process.
+/// A cluster of one real server in this process. It reads `server.yaml` if its folder has one.
 public final class TestServer implements AutoCloseable {
   private final Vertx vertx = NodeServer.vertx(1);
   private final HostedNode node;
@@ -52,7 +52,8 @@ public final class TestServer implements AutoCloseable {
     flags.put("node", "1");
     flags.put("data", folder.resolve("data").toString());
     flags.put("listen", "127.0.0.1:0");
-    NodeConfig config = NodeConfig.server(new ConfigSources(Optional.empty(), flags, Map.of()));
+    Optional<Path> file = Optional.of(folder.resolve("server.yaml")).filter(Files::exists);
+    NodeConfig config = NodeConfig.server(new ConfigSources(file, flags, Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
     node.createCluster().await();
   }

@@ -13,6 +13,10 @@ import dev.meridian.etcd.CompactionResponse;
 import dev.meridian.etcd.DeleteRangeRequest;
 import dev.meridian.etcd.DeleteRangeResponse;
 import dev.meridian.etcd.KeyValue;
+import dev.meridian.etcd.LeaseGrantRequest;
+import dev.meridian.etcd.LeaseGrantResponse;
+import dev.meridian.etcd.LeaseRevokeRequest;
+import dev.meridian.etcd.LeaseRevokeResponse;
 import dev.meridian.etcd.MemberListRequest;
 import dev.meridian.etcd.MemberListResponse;
 import dev.meridian.etcd.PutRequest;
@@ -28,22 +32,34 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.Transaction;
 import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.EtcdException;
-import meridian.gateway.etcd.cluster.History;
 import meridian.model.ChangeFeed;
+import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
+import meridian.model.EtcdValue;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.server.etcd.History;
+import meridian.txn.Projection;
+import meridian.txn.Reading;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +98,70 @@ class EtcdServerTest {
               .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
+  }
+
+  @Test
+  void aLargeRangeArrivesWholeAndItsKeysNeedNoValues() {
+    String value = "v".repeat(100_000);
+    for (int i = 10; i < 40; i++) {
+      first.put("large/" + i, value + i);
+    }
+    var all =
+        RangeRequest.newBuilder()
+            .setKey(TestClient.bytes("large/"))
+            .setRangeEnd(TestClient.bytes("large0"))
+            .setLimit(29);
+    RangeResponse whole = second.range(all);
+    assertEquals(List.of(30L, true), List.of(whole.getCount(), whole.getMore()));
+    assertEquals(
+        IntStream.range(10, 39).mapToObj(i -> value + i).toList(),
+        whole.getKvsList().stream().map(kv -> kv.getValue().toStringUtf8()).toList());
+    assertEquals(
+        whole.getKvsList().stream().map(kv -> kv.toBuilder().clearValue().build()).toList(),
+        second.range(all.setKeysOnly(true)).getKvsList());
+
+    try (Database db = Meridian.connect(etcd.server().uri())) {
+      KeyRange keys = KeyRange.prefix(EtcdSpace.stored(all.getKey().toByteArray()));
+      var headers = new Reading.Range(keys, 0, false, Projection.Plain.HEADERS);
+      var rows = db.revisions().read(true, tx -> tx.stretch(headers).rows()).value();
+      assertEquals(EtcdValue.HEADER_BYTES, rows.getFirst().value().size());
+    }
+  }
+
+  @Test
+  void theWritesOfOneKeyOnAConnectionDoNotAbortEachOther() throws Exception {
+    Key key = EtcdSpace.stored(new byte[] {'q'});
+    var attempts = new AtomicInteger();
+    Function<Transaction, Boolean> rewrite =
+        tx -> {
+          attempts.incrementAndGet();
+          var _ = tx.get(key);
+          tx.put(key, EtcdValue.created(0, ByteBuffer.allocate(0)).encode());
+          return true;
+        };
+    try (Database db = Meridian.connect(etcd.server().uri());
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Callable<Long> write =
+          () -> db.newSession().revisions().write(Optional.of(key), rewrite).revision();
+      for (var revision : threads.invokeAll(Collections.nCopies(32, write))) {
+        assertNotEquals(0, revision.get());
+      }
+    }
+    assertEquals(32, attempts.get());
+  }
+
+  @Test
+  void aLeaseSparesAKeyThatOnlyAStaleRowAttaches() {
+    var grant = LeaseGrantRequest.newBuilder().setID(77).setTTL(600).build();
+    first.call("Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
+    first.put("s", "kept");
+    try (Database db = Meridian.connect(etcd.server().uri())) {
+      db.withReservedKeys()
+          .put(EtcdLeaseRows.attached(77, EtcdSpace.stored(new byte[] {'s'})), Value.EMPTY);
+    }
+    var revoke = LeaseRevokeRequest.newBuilder().setID(77).build();
+    first.call("Lease/LeaseRevoke", revoke, LeaseRevokeResponse.getDefaultInstance());
+    assertEquals(1, first.get("s").getCount());
   }
 
   @Test

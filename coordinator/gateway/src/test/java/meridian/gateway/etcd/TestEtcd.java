@@ -28,11 +28,15 @@ public final class TestEtcd implements AutoCloseable {
   public TestEtcd(Path folder, int gatewayCount) throws IOException, BadConfig {
     server = new TestServer(folder, Map.of(), SHARDS);
     for (int i = 0; i < gatewayCount; i++) {
-      var config = GatewayConfig.embedded(TlsFiles.NONE, List.of());
-      var gateway = new Gateway(config, Endpoint.parseAll(server.uri()), "oregon", _ -> {});
-      gateways.add(gateway);
-      ports.add(gateway.listenForEtcd(vertx, new HostPort("127.0.0.1", 0)).port());
+      addGateway();
     }
+  }
+
+  public void addGateway() throws IOException, BadConfig {
+    var config = GatewayConfig.embedded(TlsFiles.NONE, List.of());
+    var gateway = new Gateway(config, Endpoint.parseAll(server.uri()), "oregon", _ -> {});
+    gateways.add(gateway);
+    ports.add(gateway.listenForEtcd(vertx, new HostPort("127.0.0.1", 0)).port());
   }
 
   public TestServer server() {

@@ -11,8 +11,23 @@ import meridian.rights.Users;
 ///
 /// @param user the account as of the login
 /// @param token the token presented instead of a password, if any
-/// @param endMillis when the presented token or certificate expires
-public record Caller(User user, Optional<Token> token, long endMillis) {
+/// @param endMillis when the presented token or certificate expires, or the ticket that contains it
+/// @param isByTicket whether the password or token was presented within a [Ticket]
+public record Caller(User user, Optional<Token> token, long endMillis, boolean isByTicket) {
+  public Caller(User user, Optional<Token> token, long endMillis) {
+    this(user, token, endMillis, false);
+  }
+
+  Caller within(Ticket ticket) {
+    return new Caller(user, token, Math.min(endMillis, ticket.endMillis()), true);
+  }
+
+  /// Whether the user logged in with a stand-in for its password, which it must not turn into a
+  /// lasting login.
+  public boolean isDelegated() {
+    return token.isPresent() || isByTicket;
+  }
+
   /// A login that does not expire.
   static Caller of(User user) {
     return new Caller(user, Optional.empty(), Long.MAX_VALUE);
@@ -20,7 +35,7 @@ public record Caller(User user, Optional<Token> token, long endMillis) {
 
   /// Whether the user logged in by password, the only credential that does not expire.
   public boolean isByPassword() {
-    return token.isEmpty() && endMillis == Long.MAX_VALUE;
+    return !isDelegated() && endMillis == Long.MAX_VALUE;
   }
 
   /// Returns the user with current rights. Returns a user without rights once the account is
@@ -36,13 +51,13 @@ public record Caller(User user, Optional<Token> token, long endMillis) {
   /// Returns an error message if the login has expired. A token expires by the node's clock, and a
   /// certificate by the machine's, which TLS uses.
   Optional<String> expiry(LongSupplier nodeMillis) {
-    LongSupplier clock = token.isPresent() ? nodeMillis : System::currentTimeMillis;
+    LongSupplier clock = isDelegated() ? nodeMillis : System::currentTimeMillis;
     return endMillis == Long.MAX_VALUE || clock.getAsLong() < endMillis
         ? Optional.empty()
         : Optional.of(
             "the %s of user %s expired at %s: connect with a new one"
                 .formatted(
-                    token.isPresent() ? "token" : "certificate",
+                    isDelegated() ? "token" : "certificate",
                     user.name(),
                     Instant.ofEpochMilli(endMillis)));
   }

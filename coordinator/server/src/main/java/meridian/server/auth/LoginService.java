@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import meridian.client.Login;
@@ -29,6 +30,7 @@ import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.model.Write;
 import meridian.rights.RequestAuthorizer;
 import meridian.rights.RightsChecker;
@@ -68,6 +70,9 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
   private static final long PAUSE_MILLIS = 100;
 
   private static final int DOUBLINGS_MAX = 6;
+
+  /// A brief ticket lasts for two to three of these periods. Those of one period are equal.
+  private static final long TICKET_PERIOD_MILLIS = Duration.ofMinutes(5).toMillis();
 
   /// A name and a password.
   private record Credentials(String name, String password) {}
@@ -166,12 +171,8 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
 
   @Override
   public List<KeyRange> granted(NodeId client, List<Write> writes) {
-    StreamLogin stream = loggedIn.get(client);
-    User user =
-        stream == null
-            ? User.UNAUTHENTICATED
-            : stream.caller.currentUser(store.users().orElse(Users.NONE));
-    return RightsChecker.granted(user, writes);
+    return RightsChecker.granted(
+        store.areThereUsers() ? userOf(client) : User.UNAUTHENTICATED, writes);
   }
 
   @Override
@@ -215,7 +216,11 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
         .map(
             caller ->
                 new StreamLogin(
-                    caller, address, namesUser(authorization, certificate.flatMap(Identity::of))));
+                    caller,
+                    address,
+                    authorization,
+                    certificate,
+                    certificate.flatMap(Identity::of)));
   }
 
   /// Trusts the forwarded caller's address and identity only from a client with a gateway
@@ -235,7 +240,9 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
                         new StreamLogin(
                             caller,
                             forwarded.address(),
-                            namesUser(authorization, forwarded.identity()))))
+                            authorization,
+                            certificate,
+                            forwarded.identity())))
         .orElseGet(() -> authenticate(authorization, certificate, address));
   }
 
@@ -314,14 +321,13 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
 
     if (given.isPresent()) {
       Credentials said = given.get();
-      Optional<Caller> holder = byToken(said);
-      return holder.isPresent()
-          ? audited(
-              unlessExpired(holder.get()),
-              said.name(),
+      Optional<Ticket> ticket = ticketIn(said);
+      return ticket.isEmpty()
+          ? bySecret(said, address, caller -> caller)
+          : bySecret(
+              new Credentials(said.name(), ticket.get().secret()),
               address,
-              "token " + holder.get().token().orElseThrow().id())
-          : audited(byPassword(said, address).map(Caller::of), said.name(), address, "password");
+              caller -> caller.within(ticket.get()));
     }
     if (identity.isPresent() && identity.get() instanceof Identity.OfUser holder) {
       return audited(
@@ -332,6 +338,59 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     }
     return audited(
         rejectLogin("this cluster has users: give a name and a password"), "", address, "nothing");
+  }
+
+  private Optional<Ticket> ticketIn(Credentials given) {
+    return find(given.name()).flatMap(user -> Ticket.open(user, given.password()));
+  }
+
+  private Future<Caller> bySecret(Credentials given, String address, UnaryOperator<Caller> limit) {
+    Optional<Caller> holder = byToken(given);
+    Future<Caller> login =
+        holder
+            .map(Future::succeededFuture)
+            .orElseGet(() -> byPassword(given, address).map(Caller::of));
+    return audited(
+        login.map(limit).compose(this::unlessExpired),
+        given.name(),
+        address,
+        holder.flatMap(Caller::token).map(token -> "token " + token.id()).orElse("password"));
+  }
+
+  /// Returns a client's user with its current rights.
+  public User userOf(NodeId client) {
+    StreamLogin stream = loggedIn.get(client);
+    if (!store.areThereUsers()) {
+      return User.UNRESTRICTED;
+    }
+    return stream == null
+        ? User.UNAUTHENTICATED
+        : stream.caller.currentUser(store.users().orElse(Users.NONE));
+  }
+
+  /// Whether a client has presented the certificate of a gateway or of a node.
+  public boolean isInfrastructure(NodeId client) {
+    StreamLogin stream = loggedIn.get(client);
+    return stream != null && stream.isInfrastructure;
+  }
+
+  /// Seals the password or token of a client's login (rule K29).
+  ///
+  /// @param isGateway whether the client may get a ticket that outlasts the one it has presented
+  public ClientMessage.Reply tickets(long id, NodeId client, boolean isGateway) {
+    StreamLogin stream = loggedIn.get(client);
+    if (stream == null || stream.given.isEmpty()) {
+      var why = new Complaint(ErrorReason.INVALID_ARGUMENT, "a ticket needs a password or a token");
+      return ClientMessage.Refused.of(id, why, 0, Timestamp.ZERO);
+    }
+    Caller caller = stream.caller;
+    String given = stream.given.get().password();
+    String secret = Ticket.open(caller.user(), given).map(Ticket::secret).orElse(given);
+    long now = nowMillis();
+    long end = (now / TICKET_PERIOD_MILLIS + 3) * TICKET_PERIOD_MILLIS;
+    String brief = new Ticket(secret, Math.min(end, caller.endMillis())).seal(caller.user());
+    String lasting = isGateway ? new Ticket(secret, Long.MAX_VALUE).seal(caller.user()) : brief;
+    return new ClientMessage.Tickets(id, brief, lasting, Math.min(end, caller.endMillis()) - now);
   }
 
   /// Refuses a password at a cluster without users, since its client expects another cluster or has
@@ -493,9 +552,24 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     private final Caller caller;
     private final String address;
     private final boolean isUnchecked;
+    private final Optional<Credentials> given;
+    private final boolean isInfrastructure;
 
-    StreamLogin(Caller caller, String address, boolean namesUser) {
-      this.isUnchecked = namesUser && caller.user().equals(User.UNRESTRICTED);
+    /// @param identity that of the certificate, or the one that a gateway has forwarded
+    StreamLogin(
+        Caller caller,
+        String address,
+        Optional<String> authorization,
+        Optional<X509Certificate> certificate,
+        Optional<Identity> identity) {
+      this.given = authorization.flatMap(LoginService::credentials);
+      this.isInfrastructure =
+          certificate
+              .flatMap(Identity::of)
+              .filter(own -> own instanceof Identity.OfGateway || own instanceof Identity.OfNode)
+              .isPresent();
+      this.isUnchecked =
+          namesUser(authorization, identity) && caller.user().equals(User.UNRESTRICTED);
       this.caller = caller;
       this.address = address;
     }
@@ -532,6 +606,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
                 "procedure",
                 "remove " + m.name() + (m.version() == 0 ? "" : " version " + m.version()));
         case ClientMessage.FindProcedure _, ClientMessage.ListProcedures _ -> {}
+        case ClientMessage.AskTickets _, ClientMessage.EtcdRequest _ -> {}
         case ClientMessage.ChangeAccess _ -> {} // audited by GrantRequestHandler
       }
     }
@@ -542,7 +617,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
 
     @Override
     public boolean needsNewCertificate() {
-      return caller.token().isEmpty() && caller.expiry(nodeMillis).isPresent();
+      return !caller.isDelegated() && caller.expiry(nodeMillis).isPresent();
     }
 
     @Override

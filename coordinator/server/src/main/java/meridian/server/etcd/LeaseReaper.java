@@ -107,7 +107,7 @@ public final class LeaseReaper {
                   long clock = storedClock.getAsLong();
                   for (LeaseStore.Lease lease : leases) {
                     if (lease.deadline() <= clock) {
-                      LeaseStore.end(tx, lease);
+                      LeaseStore.end(tx, lease, _ -> {});
                     }
                   }
                   return true;

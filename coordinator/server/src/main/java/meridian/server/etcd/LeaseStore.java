@@ -5,12 +5,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.model.EtcdLeaseRows;
+import meridian.model.EtcdValue;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -89,10 +91,19 @@ public final class LeaseStore {
   }
 
   /// Deletes a lease with all its keys (rule X33). The transaction must have a revision.
-  public static void end(Transaction tx, Lease lease) {
+  ///
+  /// @param check throws if a key must not be deleted
+  public static void end(Transaction tx, Lease lease, Consumer<Key> check) {
     for (List<Entry> page : tx.scan(EtcdLeaseRows.attachedTo(lease.id())).pages()) {
+      List<Key> keys = page.stream().map(row -> EtcdLeaseRows.attachedKey(row.key())).toList();
+      keys.forEach(check);
+      Map<Key, Value> values = tx.getAll(keys);
       for (Entry row : page) {
-        tx.delete(EtcdLeaseRows.attachedKey(row.key()));
+        // After a recovery that has lost one shard's writes, a row may outlive its key's lease.
+        Value value = values.get(EtcdLeaseRows.attachedKey(row.key()));
+        if (value != null && EtcdValue.hasLease(value, lease.id())) {
+          tx.delete(EtcdLeaseRows.attachedKey(row.key()));
+        }
         tx.delete(row.key());
       }
     }

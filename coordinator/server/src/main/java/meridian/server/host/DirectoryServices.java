@@ -7,13 +7,18 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import meridian.client.MeridianException;
 import meridian.config.RightsConfig;
 import meridian.control.FeedAdmin;
 import meridian.control.PolicyAdmin;
+import meridian.directory.ChangeRefusedException;
+import meridian.model.AbortReason;
 import meridian.model.ChangeFeed;
+import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.rights.Grant;
+import meridian.rights.User;
 import meridian.rights.Users;
 import meridian.runtime.GatekeeperView;
 import meridian.runtime.grpc.NodeServer;
@@ -26,6 +31,7 @@ import meridian.server.auth.RevocationCleanup;
 import meridian.server.auth.RevocationSync;
 import meridian.server.auth.UserChanges;
 import meridian.server.auth.UserStore;
+import meridian.server.etcd.EtcdRequestHandler;
 import meridian.server.metadata.MetadataHandler;
 import meridian.server.metadata.MetadataStore;
 import meridian.server.monitor.TaskHealth;
@@ -33,6 +39,7 @@ import meridian.server.procedure.ProcedureHandler;
 import meridian.storage.Feature;
 import meridian.tls.Certificates;
 import meridian.txn.ClientMessage;
+import meridian.txn.InvalidRequest;
 
 /// A node's services that are backed by the directory: users, logins, procedures, metadata and
 /// change feeds. They and the node depend on each other, so they are created first and receive the
@@ -56,6 +63,9 @@ public final class DirectoryServices implements AutoCloseable {
   private final RequestExecutor procedureRequests =
       new RequestExecutor("procedures", 100, this::send);
   private final RequestExecutor accessRequests = new RequestExecutor("rights", 16, this::send);
+  private final RequestExecutor etcdRequests =
+      new RequestExecutor("etcd's leases", 1_024, this::send);
+  private final boolean hasTls;
 
   /// Runs metadata backup and restore requests. Its concurrency is low, because each request holds
   /// a page in memory.
@@ -68,6 +78,7 @@ public final class DirectoryServices implements AutoCloseable {
       Optional<Certificates> certificates,
       LoginService.Backoff backoff,
       Optional<PasswordReset> reset) {
+    this.hasTls = certificates.isPresent();
     this.store =
         new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
     this.audit = new AuditLog(config.audit(), tasks);
@@ -172,7 +183,7 @@ public final class DirectoryServices implements AutoCloseable {
         String user = logins.userName(client);
         // Without a name, the client has disconnected since its rights were checked. The users are
         // read again, since a stale list would make a new owner seem removed.
-        yield user.isEmpty() && store.areThereUsers()
+        yield user.isEmpty() && store.areThereUsers() && !client.equals(NodeId.REAPER_CLIENT)
             ? Optional.empty()
             : feedRequests.submit(
                 m,
@@ -181,7 +192,45 @@ public final class DirectoryServices implements AutoCloseable {
                     feeds.join().answer(asked, user, user.isEmpty() ? Users.NONE : store.read()));
       }
       case ClientMessage.OfMetadata m -> metadataRequests.submit(m, client, metadata::answer);
+      case ClientMessage.AskTickets m ->
+          Optional.of(logins.tickets(m.id(), client, mayBeGateway(client)));
+      case ClientMessage.EtcdRequest m -> {
+        User user = logins.userOf(client);
+        boolean isGateway = mayBeGateway(client);
+        yield etcdRequests.submit(m, client, asked -> answer(asked, user, isGateway));
+      }
     };
+  }
+
+  /// Without TLS, nothing distinguishes a gateway from another client.
+  private boolean mayBeGateway(NodeId client) {
+    return !hasTls || logins.isInfrastructure(client);
+  }
+
+  private ClientMessage.Reply answer(
+      ClientMessage.EtcdRequest request, User user, boolean isGateway)
+      throws ChangeRefusedException {
+    // Clients send their passwords to the members.
+    if (request.action() == ClientMessage.EtcdRequest.Action.ANNOUNCE && !isGateway) {
+      throw new ChangeRefusedException(
+          ErrorReason.PERMISSION_DENIED,
+          "only a gateway may join etcd's members: use a certificate from `meridian cert gateway`");
+    }
+    try {
+      return new EtcdRequestHandler(node.join().reaper().newSession(), user).answer(request);
+    } catch (InvalidRequest refused) {
+      throw new ChangeRefusedException(refused.reason(), String.valueOf(refused.getMessage()));
+    } catch (MeridianException failure) {
+      String why = String.valueOf(failure.getMessage());
+      if (failure.errorReason() == ErrorReason.PERMISSION_DENIED) {
+        throw new ChangeRefusedException(ErrorReason.PERMISSION_DENIED, why);
+      }
+      if (AbortReason.reportsFullDisk(why)) {
+        // The client would repeat the request after any transient reason, and lose this one.
+        throw new ChangeRefusedException(ErrorReason.INVALID_ARGUMENT, why);
+      }
+      throw failure;
+    }
   }
 
   /// Commits a change to the users, waiting for the result, and requires authentication from then

@@ -203,7 +203,7 @@ final class UserRoutes {
   }
 
   private TokenInfo addToken(Caller caller, UserRequest.AddToken request) throws AdminException {
-    if (caller.token().isPresent()) {
+    if (caller.isDelegated()) {
       throw new AdminException(
           ErrorReason.PERMISSION_DENIED,
           "a token cannot create another: log in by password or certificate");

@@ -112,6 +112,8 @@ public final class FakeCoordinator {
       case Execute execute -> store.execute(execute, clock);
       case ClientMessage.ChangeAccess change -> unsupported(change, clock);
       case OfProcedures any -> store.procedures().answer(any);
+      case ClientMessage.AskTickets any -> unsupported(any, clock);
+      case ClientMessage.EtcdRequest any -> unsupported(any, clock);
       case ClientMessage.FeedRequest any -> unsupported(any, clock);
       case ClientMessage.RestoreMetadata placement when places ->
           new ClientMessage.MetadataPage(placement.id(), placement.rows());

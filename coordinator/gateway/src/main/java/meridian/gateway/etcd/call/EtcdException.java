@@ -6,6 +6,7 @@ import meridian.client.MeridianException;
 import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
+import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.revision.RevisionUnavailable;
 import meridian.txn.InvalidRequest;
@@ -45,6 +46,9 @@ public final class EtcdException extends RuntimeException {
 
   private static EtcdException of(ErrorReason reason, Exception failure) {
     String text = String.valueOf(failure.getMessage());
+    if (AbortReason.reportsFullDisk(text)) {
+      return EtcdError.NO_SPACE.exception();
+    }
     return switch (reason) {
       case PERMISSION_DENIED -> EtcdError.PERMISSION_DENIED.exception();
       case UNAUTHENTICATED -> EtcdError.INVALID_AUTH_TOKEN.exception();

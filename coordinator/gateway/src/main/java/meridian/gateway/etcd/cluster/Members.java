@@ -2,7 +2,6 @@ package meridian.gateway.etcd.cluster;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.meridian.etcd.Member;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,17 +10,16 @@ import java.util.List;
 import java.util.UUID;
 import meridian.client.Database;
 import meridian.model.EtcdSpace;
-import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Value;
+import meridian.server.etcd.EtcdRequestHandler;
+import meridian.txn.ClientMessage.EtcdRequest;
 import meridian.txn.Entry;
 
 /// The gateways that serve etcd's API. Each renews a row of its own, which expires soon after it
 /// stops. Thread-safe.
 public final class Members {
-  public static final Duration RENEWAL_PERIOD = Duration.ofSeconds(5);
+  public static final Duration RENEWAL_PERIOD = EtcdRequestHandler.MEMBER_LIFETIME.dividedBy(4);
 
-  private static final Duration LIFETIME = RENEWAL_PERIOD.multipliedBy(4);
   private static final int LISTED_MAX = 1_000;
 
   private volatile Member own = Member.getDefaultInstance();
@@ -44,10 +42,10 @@ public final class Members {
     return own.getID();
   }
 
+  /// Also has the server retain the history, for which the caller may lack the rights.
   public void renew(Database database) {
-    database
-        .withReservedKeys()
-        .put(row(Long.toHexString(ownId())), Value.wrap(own.toByteArray()), LIFETIME);
+    var announcement = EtcdRequest.of(EtcdRequest.Action.ANNOUNCE, ownId());
+    var _ = database.send(announcement.withData(own.toByteArray()));
     refresh(database);
   }
 
@@ -70,12 +68,5 @@ public final class Members {
     all.add(own);
     all.sort(Comparator.comparingLong(Member::getID));
     return all;
-  }
-
-  private static Key row(String name) {
-    byte[] prefix = EtcdSpace.MEMBERS.unsafeBytes();
-    byte[] suffix = name.getBytes(StandardCharsets.US_ASCII);
-    return Key.wrap(
-        ByteBuffer.allocate(prefix.length + suffix.length).put(prefix).put(suffix).array());
   }
 }

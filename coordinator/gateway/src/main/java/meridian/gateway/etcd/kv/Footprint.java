@@ -7,6 +7,7 @@ import dev.meridian.etcd.RequestOp;
 import dev.meridian.etcd.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import meridian.model.EtcdLeaseRows;
@@ -79,6 +80,14 @@ final class Footprint {
 
   List<KeyRange> writes() {
     return writes;
+  }
+
+  /// The key that may be written, if there is exactly one.
+  Optional<Key> onlyWrittenKey() {
+    return writes.stream()
+        .findFirst()
+        .filter(first -> first.isPoint() && writes.stream().allMatch(first::equals))
+        .map(KeyRange::start);
   }
 
   /// The leases to which keys may be attached.

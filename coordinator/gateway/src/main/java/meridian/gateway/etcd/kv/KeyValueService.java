@@ -154,7 +154,7 @@ public final class KeyValueService {
         };
     return Draft.of(
         footprint.mayWrite()
-            ? revisions.write(attempt)
+            ? revisions.write(footprint.onlyWrittenKey(), attempt)
             : revisions.read(footprint.isLinearizable(), tx -> attempt.apply((Transaction) tx)));
   }
 
@@ -183,7 +183,7 @@ public final class KeyValueService {
         result -> done.accept(() -> Draft.of(result.get()));
     Revisions revisions = call.database().revisions();
     if (footprint.mayWrite()) {
-      revisions.startWrite(body, respond);
+      revisions.startWrite(footprint.onlyWrittenKey(), body, respond);
     } else {
       revisions.startRead(footprint.isLinearizable(), body, respond);
     }

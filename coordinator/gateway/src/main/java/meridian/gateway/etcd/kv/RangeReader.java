@@ -54,17 +54,25 @@ final class RangeReader {
     boolean stopsEarly =
         wanted > 0 && !hasFilter() && (isByKey || request.getSortOrder() == SortOrder.NONE);
     boolean reverse = isByKey && request.getSortOrder() == SortOrder.DESCEND;
-    rows.scan(range, stopsEarly ? wanted : 0, reverse, this::add);
+    if (needsValues()) {
+      rows.scan(range, stopsEarly ? wanted : 0, reverse, this::add);
+    } else {
+      rows.scanKeys(range, stopsEarly ? wanted : 0, reverse, this::add);
+    }
     if (stopsEarly && count == wanted) {
       countAll(rows, counts, isByKey && !reverse);
     }
     return this;
   }
 
+  private boolean needsValues() {
+    return !request.getKeysOnly() || request.getSortTarget() == SortTarget.VALUE;
+  }
+
   private boolean add(Entry row) {
     count++;
     KeyValue kv = KeyValues.of(row);
-    if (request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE) {
+    if (!needsValues()) {
       kv = withoutValue(kv);
     }
     if (KeyValues.isPending(kv)) {

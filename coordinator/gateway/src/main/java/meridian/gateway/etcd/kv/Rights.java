@@ -4,13 +4,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
-import meridian.client.Database;
 import meridian.gateway.etcd.call.Call;
-import meridian.model.EtcdLeaseRows;
+import meridian.gateway.etcd.call.LeaseRequests;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Loops;
-import meridian.txn.Entry;
+import meridian.txn.ClientMessage.EtcdRequest;
 
 /// Requires the rights that etcd requires beyond what a request turns out to read and write, which
 /// the servers check by themselves. Thread-safe.
@@ -45,12 +43,8 @@ final class Rights {
     if (hasCheckedLeases(call, footprint)) {
       return;
     }
-    Database database = call.database();
     for (long lease : footprint.leases()) {
-      for (List<Entry> page : database.scan(EtcdLeaseRows.attachedTo(lease)).pages()) {
-        database.requireAccess(
-            Loops.map(page, row -> KeyRange.point(EtcdLeaseRows.attachedKey(row.key()))), true);
-      }
+      var _ = LeaseRequests.run(call, EtcdRequest.of(EtcdRequest.Action.CHECK_KEYS, lease));
       remember(new Sharer(call.user().orElseThrow(), lease));
     }
   }

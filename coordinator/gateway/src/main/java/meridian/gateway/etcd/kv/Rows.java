@@ -17,6 +17,11 @@ interface Rows {
   /// @param limit 0 for none
   void scan(KeyRange range, int limit, boolean reverse, Predicate<Entry> visitor);
 
+  /// Like [#scan], but the rows may lack the clients' values.
+  default void scanKeys(KeyRange range, int limit, boolean reverse, Predicate<Entry> visitor) {
+    scan(range, limit, reverse, visitor);
+  }
+
   long count(KeyRange range);
 
   /// The timestamp whose state the rows show exactly, if there is one.

@@ -8,6 +8,7 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.Entry;
+import meridian.txn.Projection;
 import meridian.txn.Reading;
 import meridian.txn.Stretch;
 
@@ -30,6 +31,16 @@ record TransactionRows(Transaction tx) implements Rows {
       var _ = (limit == 0 ? scan : scan.limit(limit)).stream().allMatch(visitor);
     } else {
       scanWithoutKeeping(new Reading.Range(range, limit, reverse), visitor);
+    }
+  }
+
+  @Override
+  public void scanKeys(KeyRange range, int limit, boolean reverse, Predicate<Entry> visitor) {
+    if (range.isEmpty() || range.isPoint() || tx.hasWrites()) {
+      scan(range, limit, reverse, visitor);
+    } else {
+      scanWithoutKeeping(
+          new Reading.Range(range, limit, reverse, Projection.Plain.HEADERS), visitor);
     }
   }
 

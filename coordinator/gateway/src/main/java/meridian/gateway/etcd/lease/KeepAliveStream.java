@@ -5,22 +5,20 @@ import dev.meridian.etcd.LeaseKeepAliveResponse;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import meridian.client.Database;
 import meridian.gateway.etcd.call.Call;
 import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.Headers;
+import meridian.gateway.etcd.call.LeaseRequests;
 import meridian.gateway.etcd.call.Requests;
 import meridian.gateway.etcd.call.Responses;
-import meridian.server.etcd.LeaseStore;
-import meridian.server.etcd.LeaseStore.Lease;
+import meridian.model.Value;
+import meridian.txn.ClientMessage.EtcdRequest;
 
 /// Renews the leases of one stream, and answers in the order of the requests. A client renews all
 /// its leases on one stream, so the requests that arrive during a commit share the next one.
 final class KeepAliveStream implements Requests<LeaseKeepAliveRequest> {
-  private static final int LEASES_PER_TRANSACTION = 500;
   private static final int WAITING_MAX = 100_000;
   private static final long QUEUED_BYTES_MAX = 8L * 1024 * 1024;
   private static final long BYTES_PER_REQUEST = 32;
@@ -80,27 +78,20 @@ final class KeepAliveStream implements Requests<LeaseKeepAliveRequest> {
       out.complete();
     }
     return Stream.generate(waiting::remove)
-        .limit(Math.min(waiting.size(), LEASES_PER_TRANSACTION))
+        .limit(Math.min(waiting.size(), EtcdRequest.IDS_MAX))
         .toList();
   }
 
   private void renew(List<Long> ids) {
-    Database db = call.database().withReservedKeys();
-    long revision = db.revisions().recent();
-    long clock = LeaseStore.clock(db).orElse(0);
-    Map<Long, Lease> renewed =
-        db.transaction(
-            tx -> {
-              Map<Long, Lease> leases = LeaseStore.findAll(tx, ids);
-              leases.values().forEach(lease -> LeaseStore.renew(tx, lease, clock));
-              return leases;
-            });
-    for (long id : ids) {
+    long revision = call.database().revisions().recent();
+    var request = new EtcdRequest(0, EtcdRequest.Action.RENEW, ids, 0, Value.EMPTY);
+    List<Long> seconds = LeaseRequests.run(call, request).seconds();
+    for (int i = 0; i < ids.size(); i++) {
       out.send(
           LeaseKeepAliveResponse.newBuilder()
               .setHeader(Headers.at(revision))
-              .setID(id)
-              .setTTL(renewed.containsKey(id) ? renewed.get(id).ttlSeconds() : 0)
+              .setID(ids.get(i))
+              .setTTL(seconds.get(i))
               .build());
     }
   }

@@ -15,32 +15,27 @@ import dev.meridian.etcd.LeaseTimeToLiveResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import meridian.client.Database;
-import meridian.client.ReadTransaction;
 import meridian.gateway.etcd.call.Call;
 import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.Headers;
+import meridian.gateway.etcd.call.LeaseRequests;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.etcd.call.Responses;
 import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
 import meridian.model.Key;
-import meridian.model.KeyRange;
+import meridian.model.Value;
 import meridian.revision.AtRevision;
+import meridian.server.etcd.EtcdRequestHandler;
 import meridian.server.etcd.LeaseStore;
 import meridian.server.etcd.LeaseStore.Lease;
-import meridian.txn.Entry;
+import meridian.txn.ClientMessage.EtcdRequest;
 
 /// Answers the calls of the Lease service, with the caller's rights.
 public final class LeaseService {
-  /// The limits of an etcd with default settings. A shorter time is raised, and a longer refused.
-  private static final long TTL_SECONDS_MIN = 2;
-
-  private static final long TTL_SECONDS_MAX = 9_000_000_000L;
-
   private static final long SESSION_SECONDS = 60;
 
   private final Executor threads;
@@ -77,43 +72,30 @@ public final class LeaseService {
   }
 
   private LeaseGrantResponse grant(LeaseGrantRequest request, Call call) {
-    if (request.getTTL() > TTL_SECONDS_MAX) {
+    if (request.getTTL() > EtcdRequestHandler.TTL_SECONDS_MAX) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
     }
-    long ttl = Math.max(request.getTTL(), TTL_SECONDS_MIN);
+    long ttl = Math.max(request.getTTL(), EtcdRequestHandler.TTL_SECONDS_MIN);
     long id = request.getID() != 0 ? request.getID() : Math.max(1, random.getAsLong() >>> 1);
-    OptionalLong clock = LeaseStore.clock(call.database());
-    AtRevision<Long> granted =
-        call.database()
-            .revisions()
-            .write(
-                tx -> {
-                  if (tx.get(EtcdLeaseRows.state(id)).isPresent()) {
-                    throw EtcdError.LEASE_EXISTS.exception();
-                  }
-                  LeaseStore.grant(tx, id, ttl, clock);
-                  return id;
-                });
+    var grant = new EtcdRequest(0, EtcdRequest.Action.GRANT, List.of(id), ttl, Value.EMPTY);
+    long revision = LeaseRequests.run(call, grant).revision();
+    if (revision == 0) {
+      throw EtcdError.LEASE_EXISTS.exception();
+    }
     return LeaseGrantResponse.newBuilder()
-        .setHeader(Headers.at(granted.revision()))
+        .setHeader(Headers.at(revision))
         .setID(id)
         .setTTL(ttl)
         .build();
   }
 
   private static LeaseRevokeResponse revoke(LeaseRevokeRequest request, Call call) {
-    AtRevision<Lease> revoked =
-        call.database()
-            .revisions()
-            .write(
-                tx -> {
-                  Lease lease =
-                      LeaseStore.find(tx, request.getID())
-                          .orElseThrow(EtcdError.LEASE_NOT_FOUND::exception);
-                  LeaseStore.end(tx, lease);
-                  return lease;
-                });
-    return LeaseRevokeResponse.newBuilder().setHeader(Headers.at(revoked.revision())).build();
+    var revoke = EtcdRequest.of(EtcdRequest.Action.REVOKE, request.getID());
+    long revision = LeaseRequests.run(call, revoke).revision();
+    if (revision == 0) {
+      throw EtcdError.LEASE_NOT_FOUND.exception();
+    }
+    return LeaseRevokeResponse.newBuilder().setHeader(Headers.at(revision)).build();
   }
 
   private static LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request, Call call) {
@@ -127,10 +109,13 @@ public final class LeaseService {
                   var response = LeaseTimeToLiveResponse.newBuilder().setID(id).setTTL(-1);
                   LeaseStore.find(tx, id)
                       .ifPresent(lease -> response.setTTL(0).setGrantedTTL(lease.ttlSeconds()));
-                  return request.getKeys() ? response.addAllKeys(keys(tx, id, call)) : response;
+                  return response;
                 });
     var response = found.value().setHeader(Headers.at(found.revision()));
     if (response.getTTL() == 0) {
+      if (request.getKeys()) {
+        response.addAllKeys(keys(id, call));
+      }
       // Renewals have no revision, so the snapshot may lack the latest.
       Optional<Lease> latest = db.transaction(tx -> LeaseStore.find(tx, id));
       latest.ifPresent(lease -> response.setTTL(lease.secondsLeft(LeaseStore.clock(db).orElse(0))));
@@ -138,15 +123,16 @@ public final class LeaseService {
     return response.build();
   }
 
-  private static List<ByteString> keys(ReadTransaction tx, long id, Call call) {
+  private static List<ByteString> keys(long id, Call call) {
     List<ByteString> names = new ArrayList<>();
-    for (List<Entry> page : tx.scan(EtcdLeaseRows.attachedTo(id)).pages()) {
-      List<Key> keys = page.stream().map(row -> EtcdLeaseRows.attachedKey(row.key())).toList();
-      if (call.user().isPresent()) {
-        call.database().requireAccess(keys.stream().map(KeyRange::point).toList(), false);
-      }
+    var request = EtcdRequest.of(EtcdRequest.Action.LIST_KEYS, id);
+    List<Key> keys = LeaseRequests.run(call, request).keys();
+    while (!keys.isEmpty()) {
       call.charge(keys.stream().mapToLong(Key::size).sum());
       keys.forEach(key -> names.add(ByteString.copyFrom(EtcdSpace.visible(key))));
+      keys =
+          LeaseRequests.run(call, request.withData(EtcdSpace.visible(keys.getLast().next())))
+              .keys();
     }
     return names;
   }

@@ -7,11 +7,11 @@ import java.util.Objects;
 import java.util.Optional;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.etcd.call.EtcdError;
+import meridian.server.auth.Ticket;
 
 /// The credentials and the address of a request's sender.
 ///
-/// A token encodes the name and the secret with which it was obtained. Every gateway therefore
-/// accepts it, and it ends exactly when that secret does.
+/// A token encodes the user's name and a [Ticket], which every server accepts until it expires.
 record Caller(CallerCredentials credentials, String address) {
   private static final int TOKEN_CHARS_MAX = 4_096;
 
@@ -40,6 +40,13 @@ record Caller(CallerCredentials credentials, String address) {
 
   Caller withoutPassword() {
     return new Caller(new CallerCredentials(Optional.empty(), credentials.chain()), address);
+  }
+
+  boolean hasTicket() {
+    return credentials
+        .login()
+        .filter(login -> login.password().startsWith(Ticket.PREFIX))
+        .isPresent();
   }
 
   /// Throws if the token is malformed, for example because a real etcd has issued it.

@@ -22,12 +22,14 @@ import meridian.model.AccessChange;
 import meridian.model.ErrorReason;
 import meridian.model.EtcdSpace;
 import meridian.model.RefusalDetail;
+import meridian.txn.ClientMessage.Tickets;
 
 /// Logs callers in to the cluster, and serves etcd's `Auth` service. Thread-safe.
 public final class Logins {
   private static final int LENDERS_MAX = 16;
 
   private final CallerConnectionPool pool;
+  private final KnownTickets tickets = new KnownTickets(() -> System.nanoTime() / 1_000_000);
 
   /// The callers whose connections may be borrowed, by user, the latest last.
   private final SequencedMap<Optional<String>, Caller> lenders = new LinkedHashMap<>();
@@ -46,18 +48,37 @@ public final class Logins {
         (_, call) -> AuthStatusResponse.newBuilder().setEnabled(hasUsers(callerOf(call))).build());
   }
 
-  Optional<Lease> leaseIfLoggedIn(Caller caller) {
-    Optional<Lease> lease = pool.leaseIfLoggedIn(caller.credentials(), caller.address());
-    lease.ifPresent(_ -> remember(caller));
-    return lease;
+  Optional<Lease> leaseIfLoggedIn(Caller presented) {
+    return tickets
+        .substitute(presented)
+        .flatMap(
+            caller -> {
+              Optional<Lease> lease = pool.leaseIfLoggedIn(caller.credentials(), caller.address());
+              lease.ifPresent(_ -> remember(caller));
+              return lease;
+            });
   }
 
   /// Blocks if the caller is new.
-  Lease lease(Caller caller) {
-    caller.checkToken();
+  Lease lease(Caller presented) {
+    presented.checkToken();
+    Caller caller =
+        tickets
+            .substitute(presented)
+            .orElseGet(() -> tickets.add(presented, askTickets(presented)));
     Lease lease = pool.lease(caller.credentials(), caller.address());
     remember(caller);
     return lease;
+  }
+
+  private Tickets askTickets(Caller caller) {
+    try (Lease lease = pool.login(caller.credentials(), caller.address())) {
+      Tickets answer = lease.database().tickets();
+      if (caller.hasTicket()) {
+        lease.invalidate(); // The connection is of no further use.
+      }
+      return answer;
+    }
   }
 
   private AuthenticateResponse authenticate(AuthenticateRequest request, Call call) {
@@ -66,9 +87,9 @@ public final class Logins {
     if (name.isEmpty() || name.contains(":") || !isAccepted(caller)) {
       throw (hasUsers(caller) ? EtcdError.AUTH_FAILED : EtcdError.AUTH_NOT_ENABLED).exception();
     }
-    return AuthenticateResponse.newBuilder()
-        .setToken(Caller.token(name, request.getPassword()))
-        .build();
+    Tickets issued = askTickets(caller);
+    var _ = tickets.add(caller.withPassword(name, issued.brief()), issued);
+    return AuthenticateResponse.newBuilder().setToken(Caller.token(name, issued.brief())).build();
   }
 
   private boolean isAccepted(Caller caller) {

@@ -1,10 +1,14 @@
 package meridian.gateway.etcd.port;
 
 import com.google.protobuf.Message;
+import dev.meridian.etcd.RangeResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpServerRequest;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -20,6 +24,9 @@ import meridian.gateway.http.PortLoop;
 /// A call over the network. It holds the caller's connection and memory until the status has left
 /// and no handler runs any longer.
 final class PortCall implements Call, Responses<Message> {
+  /// The heap that a row takes beyond its encoded bytes.
+  private static final long ROW_OBJECT_BYTES = 160;
+
   private final PortLoop loop;
   private final WireFormat format;
   private final Caller caller;
@@ -179,9 +186,27 @@ final class PortCall implements Call, Responses<Message> {
     return bytes;
   }
 
+  /// A call's only response, whose rest is encoded while it is sent.
+  record Encoded(ByteBuffer start, Iterator<byte[]> rest) {}
+
+  /// Like [#encode], for a call's only response.
+  Encoded encodeOnly(Message response) {
+    if (!(format instanceof GrpcFormat
+        && response instanceof RangeResponse range
+        && range.getSerializedSize() > RangePieces.PIECE_BYTES)) {
+      return new Encoded(ByteBuffer.wrap(encode(response)), Collections.emptyIterator());
+    }
+    var pieces = new RangePieces((RangeResponse) stamp.apply(range));
+    charge(pieces.frameBytes() + ROW_OBJECT_BYTES * range.getKvsCount());
+    synchronized (this) {
+      queuedBytes += pieces.frameBytes();
+    }
+    return new Encoded(ByteBuffer.wrap(pieces.start()), pieces);
+  }
+
   /// Writes the only response. Must be called on the event loop.
-  void finish(byte[] encoded) {
-    queue.add(encoded);
+  void finish(Encoded response) {
+    queue.add(response.start().array(), response.rest());
     queue.end(Optional.empty());
   }
 

@@ -4,7 +4,9 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -23,6 +25,9 @@ final class ResponseQueue {
   private final IntConsumer onLeft;
   private final Consumer<Boolean> onFinished;
   private final Deque<byte[]> messages = new ArrayDeque<>();
+
+  /// The rest of the only response, if that is not yet encoded.
+  private Iterator<byte[]> pieces = Collections.emptyIterator();
 
   /// The number of bytes of the first message that have been passed on.
   private int position;
@@ -54,6 +59,14 @@ final class ResponseQueue {
     if (!isEnding && !isFinished) {
       messages.add(message);
       write();
+    }
+  }
+
+  /// Adds the only response.
+  void add(byte[] start, Iterator<byte[]> rest) {
+    if (!isEnding && !isFinished) {
+      pieces = rest;
+      add(start);
     }
   }
 
@@ -92,6 +105,9 @@ final class ResponseQueue {
     if (position == message.length) {
       messages.removeFirst();
       position = 0;
+      if (pieces.hasNext()) {
+        messages.add(pieces.next());
+      }
     }
     HttpServerResponse response = request.response();
     if (!response.headWritten()) {
@@ -130,6 +146,7 @@ final class ResponseQueue {
     if (!isFinished) {
       isFinished = true;
       messages.clear();
+      pieces = Collections.emptyIterator();
       onFinished.accept(isOk);
     }
   }

@@ -1,12 +1,16 @@
 package meridian.gateway.etcd.port;
 
 import com.google.protobuf.Message;
+import dev.meridian.etcd.WatchRequest;
+import dev.meridian.etcd.WatchResponse;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.etcd.call.EtcdError;
+import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.etcd.call.Requests;
 import meridian.gateway.http.CallMemoryBudget;
@@ -102,8 +106,33 @@ final class StreamCall {
   }
 
   private void handle(Message request) {
-    if (!call.hasEnded()) {
+    if (!call.hasEnded() && !refusesWatch(request)) {
       requests().onRequest(request);
+    }
+  }
+
+  /// Like etcd, answers the creation of a watch with an expired token by cancelling that watch.
+  /// jetcd logs in again only then, and not after a failure of the stream.
+  private boolean refusesWatch(Message request) {
+    if (!(request instanceof WatchRequest watch && watch.hasCreateRequest())) {
+      return false;
+    }
+    try {
+      var _ = call.database();
+      return false;
+    } catch (RuntimeException failure) {
+      EtcdException why = EtcdException.of(failure);
+      if (why.is(EtcdError.INVALID_AUTH_TOKEN) && call.caller().hasTicket()) {
+        call.send(
+            WatchResponse.newBuilder()
+                .setWatchId(-1)
+                .setCreated(true)
+                .setCanceled(true)
+                .setCancelReason("rpc error: code = Unauthenticated desc = " + why.text())
+                .build());
+        return true;
+      }
+      throw why;
     }
   }
 

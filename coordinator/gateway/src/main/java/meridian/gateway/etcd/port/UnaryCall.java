@@ -17,7 +17,7 @@ record UnaryCall(PortCall call, PortLoop loop, Methods.Unary handler) {
     return PortLoop.catching(() -> respond(body)).onSuccess(call::finish);
   }
 
-  private Future<byte[]> respond(byte[] body) {
+  private Future<PortCall.Encoded> respond(byte[] body) {
     if (body.length > PortLoop.SMALL_BYTES) {
       return onThread(() -> decode(body));
     }
@@ -35,14 +35,14 @@ record UnaryCall(PortCall call, PortLoop loop, Methods.Unary handler) {
     return onThread(() -> request);
   }
 
-  private Future<byte[]> onThread(Supplier<Message> request) {
+  private Future<PortCall.Encoded> onThread(Supplier<Message> request) {
     return loop.onThread(() -> encode(handler.run().apply(request.get(), call)));
   }
 
   /// Only a read may fail for lack of memory now. Anything else may have taken effect.
-  private byte[] encode(Message response) {
+  private PortCall.Encoded encode(Message response) {
     try {
-      return call.encode(response);
+      return call.encodeOnly(response);
     } catch (EtcdException exhausted) {
       throw response instanceof RangeResponse ? exhausted : EtcdError.TIMED_OUT.exception();
     }

@@ -15,10 +15,10 @@ import meridian.client.UnknownOutcomeException;
 import meridian.client.Watch;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.etcd.call.EtcdError;
-import meridian.gateway.etcd.cluster.History;
 import meridian.model.ErrorReason;
 import meridian.model.EtcdSpace;
 import meridian.model.Value;
+import meridian.server.etcd.History;
 import meridian.txn.InvalidRequest;
 
 /// Fills a feed from a native watch, on a thread that runs while the feed has members.

@@ -1,4 +1,4 @@
-package meridian.gateway.etcd.cluster;
+package meridian.server.etcd;
 
 import java.time.Duration;
 import java.util.Optional;
