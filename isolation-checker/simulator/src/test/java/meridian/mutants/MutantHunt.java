@@ -10,12 +10,15 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -137,11 +140,16 @@ final class MutantHunt {
             field.set(test, folders.getLast());
           }
         }
-        invokeAll(BeforeEach.class, test);
+        invokeAll(BeforeAll.class, test, folders);
         try {
-          method.invoke(test);
+          invokeAll(BeforeEach.class, test, folders);
+          try {
+            method.invoke(test);
+          } finally {
+            invokeAll(AfterEach.class, test, folders);
+          }
         } finally {
-          invokeAll(AfterEach.class, test);
+          invokeAll(AfterAll.class, test, folders);
         }
       } finally {
         for (Path folder : folders) {
@@ -157,12 +165,17 @@ final class MutantHunt {
     }
   }
 
-  private static void invokeAll(Class<? extends Annotation> kind, Object test)
-      throws ReflectiveOperationException {
+  /// @param folders receives the temporary directories that the methods take as parameters
+  private static void invokeAll(Class<? extends Annotation> kind, Object test, List<Path> folders)
+      throws ReflectiveOperationException, IOException {
     for (Method method : test.getClass().getDeclaredMethods()) {
       if (method.isAnnotationPresent(kind)) {
+        int first = folders.size();
+        for (int i = 0; i < method.getParameterCount(); i++) {
+          folders.add(Files.createTempDirectory("mutant"));
+        }
         method.setAccessible(true);
-        method.invoke(test);
+        method.invoke(test, folders.subList(first, folders.size()).toArray());
       }
     }
   }
