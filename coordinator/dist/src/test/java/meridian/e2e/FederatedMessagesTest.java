@@ -139,7 +139,7 @@ class FederatedMessagesTest {
           }
           assertEquals(
               new PeerChannel.Received(3, "third", Value.EMPTY),
-              fromTrade.received(changes.getFirst()));
+              fromTrade.received(changes.getFirst()).orElseThrow());
         }
         Key forged = PeerKeys.incoming("trade", 4, Key.utf8("forged"));
         assertThrows(PermanentException.class, () -> receiver.put(forged, Value.EMPTY));

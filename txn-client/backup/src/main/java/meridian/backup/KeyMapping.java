@@ -13,7 +13,8 @@ public record KeyMapping(Key from, Key to) {
     return new KeyMapping(Key.EMPTY, prefix);
   }
 
-  private Key apply(Key key) {
+  /// @param key must have the prefix
+  public Key apply(Key key) {
     return KeyUtils.join(
         to, Key.wrap(Arrays.copyOfRange(key.unsafeBytes(), from.size(), key.size())));
   }

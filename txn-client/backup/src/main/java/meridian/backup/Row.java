@@ -9,7 +9,6 @@ import meridian.model.Key;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
-import meridian.model.PeerKeys;
 import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.Value;
@@ -31,16 +30,14 @@ public record Row(Key key, Optional<Value> value, Optional<Timestamp> deadline) 
 
   /// Converts a version of a key to a backup row. Leases and their keys count as deleted, because
   /// no holder would renew them in a restored cluster. So do a federation's request results, which
-  /// have no deadline, and which only their own members may write, and its messages, which a
-  /// restore would forge or send again.
+  /// have no deadline, and which only their own members may write.
   ///
   /// @param written the version's timestamp
   public static Row of(Key key, Optional<Value> value, Lifetime lifetime, Timestamp written) {
     return lifetime instanceof Lifetime.Leased
             || LeaseSpace.contains(key)
             || EtcdCopies.isTransient(key)
-            || (lifetime.isNone()
-                && (RequestResults.ALL.contains(key) || PeerKeys.ALL.contains(key)))
+            || (lifetime.isNone() && RequestResults.ALL.contains(key))
         ? new Row(key, Optional.empty())
         : new Row(
             key,

@@ -2,6 +2,7 @@ package meridian.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.model.Change;
@@ -9,6 +10,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.PeerKeys;
 import meridian.model.Value;
+import meridian.txn.Entry;
 
 /// The messages that a federation exchanges with one of its peers. Each arrives exactly once, and
 /// in order.
@@ -26,7 +28,7 @@ public final class PeerChannel {
 
   /// A message from the peer.
   ///
-  /// @param number its position among the peer's messages, from 1 and without gaps
+  /// @param number its position among the peer's messages, which are numbered from 1
   /// @param name the name under which it was sent, and for which its sender had the right
   public record Received(long number, String name, Value body) {}
 
@@ -86,9 +88,23 @@ public final class PeerChannel {
     return db.watch(incomingAfter(after), From.snapshot());
   }
 
-  /// Returns the message in a change of [#watch].
-  public Received received(Change change) {
-    return received(change.key(), change.value().orElseThrow());
+  /// Returns the message in a change of [#watch]; empty if the change is its deletion.
+  public Optional<Received> received(Change change) {
+    return change.value().map(body -> received(change.key(), body));
+  }
+
+  /// Returns a message, and deletes it if and when the transaction commits. It never arrives again,
+  /// so only one committed transaction gets it. This needs the right `consume`.
+  ///
+  /// @return empty if the message has not arrived, or is deleted
+  public Optional<Received> consume(Transaction transaction, long number) {
+    if (number < 1) {
+      throw new PermanentException("no message has the number " + number + ": they begin with 1");
+    }
+    KeyRange keys = KeyRange.of(incomingAfter(number - 1).start(), incomingAfter(number).start());
+    Optional<Entry> found = transaction.scan(keys).stream().findFirst();
+    found.ifPresent(entry -> transaction.delete(entry.key()));
+    return found.map(entry -> received(entry.key(), entry.value()));
   }
 
   private Received received(Key key, Value body) {

@@ -3,6 +3,7 @@ package meridian.model;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Internal: the keys under which a federation keeps the messages to and from its peers. A peer is
 /// named by its cluster's name, which contains no slash.
@@ -15,6 +16,9 @@ public final class PeerKeys {
 
   /// A number has a fixed width, so that an inbox is sorted by it.
   private static final int DIGITS = 16;
+
+  private static final Pattern INCOMING =
+      Pattern.compile(ROOT + "[^/]+" + INBOX + "[0-9]{" + DIGITS + "}/");
 
   public static final long NUMBER_MAX = 9_999_999_999_999_999L;
 
@@ -54,6 +58,22 @@ public final class PeerKeys {
         .map(peer -> outgoing(peer, Key.EMPTY))
         .filter(key::startsWith)
         .map(prefix -> key(text(key).substring(prefix.size())));
+  }
+
+  /// Returns the prefix that stands for the right to delete the incoming messages whose names begin
+  /// with `name`. It lacks the number, which precedes the name in a key.
+  public static Key consumable(String peer, Key name) {
+    return key(ROOT + peer + INBOX + text(name));
+  }
+
+  /// Whether a key has the form of an incoming message.
+  public static boolean isIncoming(Key key) {
+    return ALL.contains(key) && INCOMING.matcher(text(key)).lookingAt();
+  }
+
+  /// Whether a key has the form of an incoming or outgoing message.
+  public static boolean isMessage(Key key) {
+    return isIncoming(key) || outgoingName(key).isPresent();
   }
 
   /// Returns the number in a key of a peer's inbox.

@@ -3,6 +3,7 @@ package meridian.program;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,6 +31,7 @@ final class FootprintFinder {
 
   private final SortedSet<Key> reads = new TreeSet<>();
   private final SortedSet<Key> writes = new TreeSet<>();
+  private final SortedSet<Key> deletions = new TreeSet<>();
   private Map<String, Guess> names = new TreeMap<>();
   private int steps;
   private int depth;
@@ -41,7 +43,16 @@ final class FootprintFinder {
 
   Footprint find(Program program) {
     walk(program.steps());
-    return new Footprint(reads, writes);
+    SortedSet<Key> changed = new TreeSet<>(writes);
+    changed.addAll(deletions);
+    return new Footprint(reads, changed);
+  }
+
+  /// Returns the keys that the program may delete, and to which no run can give a value.
+  Set<Key> onlyDeleted() {
+    SortedSet<Key> keys = new TreeSet<>(deletions);
+    keys.removeIf(key -> !isComplete() || writes.contains(key));
+    return keys;
   }
 
   /// Whether the footprint contains every key that the program can access, for any inputs.
@@ -71,8 +82,8 @@ final class FootprintFinder {
   private void walk(Step step) {
     switch (step) {
       case Step.Put(Datum key, Datum value) -> {
-        guess(value);
-        touch(key, writes);
+        boolean deletes = guess(value).equals(new Guess.Known(Optional.empty()));
+        touch(key, deletes ? deletions : writes);
       }
       case Step.Add(Datum key, Datum delta) -> {
         guess(delta);

@@ -2,8 +2,10 @@ package meridian.program;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.model.Key;
 import meridian.model.Value;
 
 /// Internal: a program with its arguments and footprint, ready to run.
@@ -38,6 +40,13 @@ public record ProgramCall(
     FootprintFinder finder = new FootprintFinder(arguments);
     finder.find(program);
     return finder.steps();
+  }
+
+  /// Returns the keys that the program may delete, and to which no run can give a value.
+  public Set<Key> onlyDeleted() {
+    FootprintFinder finder = new FootprintFinder(arguments);
+    finder.find(program);
+    return finder.onlyDeleted();
   }
 
   /// Whether the program may access undeclared keys, because its keys depend on the values that it

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Supplier;
 import meridian.admin.AdminException;
 import meridian.admin.FederationApprovals;
 import meridian.admin.FederationRequest;
@@ -21,6 +22,7 @@ import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.ConfigurationProposals;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.Peers;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.SigningDomain;
 import meridian.ledger.format.Decoder;
@@ -72,7 +74,7 @@ final class ApproveCommand extends FederationSubcommand {
       ConfigurationDiff.between(approved, proposal).forEach(this::note);
       noteIgnoredKeys(wanted, proposal);
       try {
-        requireUnusedKeys(approved, proposal);
+        requireUnusedKeys(approved.peers(), proposal.peers(), server::database);
       } catch (MeridianException failure) {
         return fail(
             ExitCode.of(failure),
@@ -106,10 +108,10 @@ final class ApproveCommand extends FederationSubcommand {
 
   /// Refuses a new peer if keys that were written under earlier rules would pass for its messages.
   /// The rules in force allow no further ones (rule Z20).
-  private void requireUnusedKeys(Configuration approved, Configuration proposal) {
-    for (String peer : proposal.peers().ids().keySet()) {
-      if (!approved.peers().ids().containsKey(peer)) {
-        try (Database database = server.database()) {
+  static void requireUnusedKeys(Peers approved, Peers proposed, Supplier<Database> connect) {
+    for (String peer : proposed.ids().keySet()) {
+      if (!approved.ids().containsKey(peer)) {
+        try (Database database = connect.get()) {
           var found = database.scan(PeerKeys.of(peer)).take(1).list();
           if (!found.isEmpty()) {
             throw new IllegalArgumentException(

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import meridian.config.ClusterFile;
 import meridian.config.ConfigSection;
@@ -81,19 +82,26 @@ final class PeerSection {
     return first;
   }
 
-  /// Returns the prefixes that the key `send` of a member or procedure grants.
+  /// Returns the prefixes that the keys `send` and `consume` of a member or procedure grant.
   static List<Key> rights(ConfigSection section) {
+    List<Key> prefixes = new ArrayList<>(rights(section, "send", PeerKeys::outgoing));
+    prefixes.addAll(rights(section, "consume", PeerKeys::consumable));
+    return prefixes;
+  }
+
+  private static List<Key> rights(
+      ConfigSection section, String right, BiFunction<String, Key, Key> prefixOf) {
     List<Key> prefixes = new ArrayList<>();
     // A stray comma in a single value must not grant more than was meant.
-    if (section.raw("send").filter(Yaml.Text.class::isInstance).isPresent()) {
-      section.addError("send", "expected a list like [bank/acme/]");
+    if (section.raw(right).filter(Yaml.Text.class::isInstance).isPresent()) {
+      section.addError(right, "expected a list like [bank/acme/]");
     }
-    for (String text : section.texts("send")) {
+    for (String text : section.texts(right)) {
       String[] parts = text.split("/", 2);
       if (parts.length == 2 && FederationSection.isName(parts[0])) {
-        prefixes.add(PeerKeys.outgoing(parts[0], Key.utf8(parts[1])));
+        prefixes.add(prefixOf.apply(parts[0], Key.utf8(parts[1])));
       } else {
-        section.addError("send", "expected a peer, a slash and a prefix of names, like bank/acme/");
+        section.addError(right, "expected a peer, a slash and a prefix of names, like bank/acme/");
       }
     }
     return prefixes;

@@ -1,5 +1,6 @@
 package meridian.federation.entry;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -31,6 +32,14 @@ public record Announcement(
 
   public static boolean isAnnouncement(Value leaf) {
     return leaf.size() > 0 && leaf.unsafeBytes()[0] == TAG;
+  }
+
+  /// Returns the announcements among the leaves of a valid block.
+  public static List<Announcement> allIn(List<Value> leaves) {
+    return leaves.stream()
+        .filter(Announcement::isAnnouncement)
+        .map(leaf -> (Announcement) Entry.decode(leaf).submission())
+        .toList();
   }
 
   public Value leaf() {

@@ -36,6 +36,9 @@ public record Peers(List<PeerFederation> current, SortedMap<String, Hash> former
       CodecSupport.require(names.add(peer.name()), "the peer " + peer.name() + " occurs twice");
     }
     CodecSupport.require(
+        current.stream().map(PeerFederation::id).distinct().count() == current.size(),
+        "two peers are the same federation");
+    CodecSupport.require(
         names.size() <= COUNT_MAX,
         "a federation can have " + COUNT_MAX + " peers over its lifetime");
   }

@@ -115,8 +115,9 @@ final class ClientPolicy implements RequestAuthorizer {
         : Optional.empty();
   }
 
+  /// Earlier rules would store a message and never send it. Their other keys stay writable.
   private Optional<Complaint> prematureMessage(Stream<Key> written) {
-    return !configuration.reservesPeerKeys() && written.anyMatch(PeerKeys.ALL::contains)
+    return !configuration.reservesPeerKeys() && written.anyMatch(PeerKeys::isMessage)
         ? Optional.of(Complaint.invalid("messages to peers require `rules: 3`: approve that first"))
         : Optional.empty();
   }

@@ -89,17 +89,17 @@ public record ArrivalRules(Configuration configuration, Channels channels, Times
   /// Returns the verdict on an accepted arrival; empty if it writes nothing.
   ///
   /// A prepared transaction may commit at any later timestamp, so what it has read must not change
-  /// before its decision (rule Z27).
+  /// before its decision, and it must not delete a message that arrives after its vote (rule Z27).
   public Optional<Decision> verdict(Arrival arrival, LogTail tail, ReadTimestampFloors floors) {
     if (arrival.messages().isEmpty() && arrival.acknowledged().isEmpty()) {
       return Optional.empty();
     }
     Channel channel = channelOf(arrival);
-    Optional<TxnPart> reader =
-        tail.locks().inOrderOfAge().stream().filter(channel.readersOfNextArrival()).findFirst();
-    if (reader.isPresent()) {
+    Optional<TxnPart> holder =
+        tail.locks().inOrderOfAge().stream().filter(channel.obstaclesToNextArrival()).findFirst();
+    if (holder.isPresent()) {
       Key keys = PeerKeys.of(arrival.peer()).start();
-      return Optional.of(new Decision.Abort(AbortReason.heldBy(keys, reader.get().txn())));
+      return Optional.of(new Decision.Abort(AbortReason.heldBy(keys, holder.get().txn())));
     }
     // Snapshots and watches follow timestamps, so those must rise with the messages' numbers.
     Timestamp above = channel.heard().written();

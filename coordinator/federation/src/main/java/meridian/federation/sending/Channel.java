@@ -16,7 +16,6 @@ import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Observed;
 import meridian.model.PeerKeys;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
@@ -108,7 +107,11 @@ public final class Channel {
   ///
   /// @param values the shard's newest values, as of the same block as this channel
   public List<PeerMessage> batch(Function<Key, Optional<Version>> values) {
-    return outbox.batch().stream().map(name -> message(name, values)).toList();
+    return messages(outbox.batch(), values);
+  }
+
+  private List<PeerMessage> messages(List<Key> names, Function<Key, Optional<Version>> values) {
+    return names.stream().map(name -> message(name, values)).toList();
   }
 
   private PeerMessage message(Key name, Function<Key, Optional<Version>> values) {
@@ -117,32 +120,38 @@ public final class Channel {
   }
 
   /// Returns the announcement that ends a block, if one is due (rule Z22).
-  Optional<Announcement> announce(
+  Optional<Announcement> dueAnnouncement(
       Hash destination,
       int configuration,
-      long height,
       Timestamp time,
       Function<Key, Optional<Version>> values) {
-    boolean isNew = outbox.beginBatch(name -> message(name, values).sizeBytes());
-    boolean wantsReply = outbox.batchSize() > 0 || heard.followed < configuration;
+    int count = outbox.nextBatchSize(name -> message(name, values).sizeBytes());
+    boolean isNew = count > outbox.batchSize();
+    boolean wantsReply = count > 0 || heard.followed < configuration;
     boolean isOverdue =
         wantsReply && !time.isBefore(round.time.plusMillis(doubled(REPEAT_MILLIS, round.repeats)));
     if (!isNew && !owesReply && !isOverdue) {
       return Optional.empty();
     }
-    int repeats = isNew || owesReply ? 0 : Math.min(round.repeats + 1, DOUBLINGS_MAX);
-    round = new Round(round.number + 1, height, time, repeats);
-    owesReply = false;
     return Optional.of(
         new Announcement(
             destination,
-            round.number,
+            round.number + 1,
             outbox.acknowledged() + 1,
-            outbox.batchSize(),
-            PeerMessage.digest(batch(values)),
+            count,
+            PeerMessage.digest(messages(outbox.first(count), values)),
             heard.received,
             peer.number(),
             wantsReply));
+  }
+
+  /// Records an announcement. It reads no message, so a damaged replica can follow (rule D18).
+  void announced(Announcement announcement, long height, Timestamp time) {
+    boolean isRepeated = announcement.count() == outbox.batchSize() && !owesReply;
+    int repeats = isRepeated ? Math.min(round.repeats + 1, DOUBLINGS_MAX) : 0;
+    round = new Round(announcement.round(), height, time, repeats);
+    outbox.announced(announcement.count());
+    owesReply = false;
   }
 
   private static long doubled(long millis, int times) {
@@ -187,14 +196,13 @@ public final class Channel {
     return obstruction.count > 0 && time.isBefore(obstruction.retryAt.plusMillis(BAR_MILLIS));
   }
 
-  /// Returns a test for the parts that read a key which the next arrival may write.
-  Predicate<TxnPart> readersOfNextArrival() {
+  /// Returns a test for the parts that lock a key which the next arrival may write.
+  Predicate<TxnPart> obstaclesToNextArrival() {
     KeyRange inbox = PeerKeys.incomingAfter(peer.cluster(), heard.received);
     NavigableSet<Key> announced = new TreeSet<>();
     outbox.batch().forEach(name -> announced.add(PeerKeys.outgoing(peer.cluster(), name)));
     return part ->
-        part.reads().stream()
-            .map(Observed::range)
+        part.keys()
             .anyMatch(
                 range ->
                     range.overlaps(inbox)

@@ -69,7 +69,11 @@ public final class Outbox {
 
   /// Returns the names of the announced messages, in order.
   public List<Key> batch() {
-    return ready.stream().limit(batchSize).map(Queued::name).toList();
+    return first(batchSize);
+  }
+
+  List<Key> first(int count) {
+    return ready.stream().limit(count).map(Queued::name).toList();
   }
 
   int batchSize() {
@@ -108,20 +112,25 @@ public final class Outbox {
     counts.remove(member, 0);
   }
 
-  /// Forms the next batch, unless one awaits its acknowledgement, and returns whether it has.
-  boolean beginBatch(ToIntFunction<Key> sizeBytes) {
+  /// Returns the size of the batch that awaits its acknowledgement, or else of the next one.
+  int nextBatchSize(ToIntFunction<Key> sizeBytes) {
     if (batchSize > 0) {
-      return false;
+      return batchSize;
     }
+    int count = 0;
     long bytes = 0;
     Iterator<Queued> next = ready.iterator();
     while (next.hasNext()
-        && batchSize < PeerMessage.BATCH_MAX
+        && count < PeerMessage.BATCH_MAX
         && bytes < PeerMessage.BATCH_BYTES_TARGET) {
       bytes += sizeBytes.applyAsInt(next.next().name);
-      batchSize++;
+      count++;
     }
-    return batchSize > 0;
+    return count;
+  }
+
+  void announced(int count) {
+    batchSize = count;
   }
 
   /// Drops the batch, which the peer has acknowledged.

@@ -38,9 +38,13 @@ public record OutboxRules(Configuration configuration, Channels channels, Timest
       return Optional
           .empty(); // Earlier rules allowed any key, and it must be possible to clear those.
     }
+    if (write instanceof Write.Delete && PeerKeys.isIncoming(write.key())) {
+      return Optional.empty();
+    }
     Optional<Key> name = PeerKeys.outgoingName(write.key());
     if (name.isEmpty()) {
-      return Optional.of("it is reserved for messages from peers, which nobody may write");
+      return Optional.of(
+          "it is reserved for messages from peers, which can only be read and deleted");
     }
     if (peer.flatMap(peers::named).isEmpty()) {
       return Optional.of(
@@ -129,15 +133,15 @@ public record OutboxRules(Configuration configuration, Channels channels, Timest
     KeyRange keys = PeerKeys.of(channel.peer().cluster());
     if (part.isOnlyParticipant()
         || !channel.barsLocks(time)
-        || part.reads().stream().noneMatch(read -> read.range().overlaps(keys))) {
+        || part.keys().noneMatch(keys::overlaps)) {
       return Optional.empty();
     }
     work.accept(channel.outbox().batchSize());
-    return channel.readersOfNextArrival().test(part)
+    return channel.obstaclesToNextArrival().test(part)
         ? refused(
             AbortReason.Kind.LOCK_CONFLICT,
             keys.start(),
-            "messages of a peer wait for the keys that it reads: retry later")
+            "messages of a peer wait for the keys that it locks: retry later")
         : Optional.empty();
   }
 
@@ -171,7 +175,8 @@ public record OutboxRules(Configuration configuration, Channels channels, Timest
   }
 
   /// Records a commit or an abort that `tail` already has. A message's key was absent at the vote
-  /// and locked since, so it has a value exactly if this transaction has written one.
+  /// and locked since, so it has a value exactly if this transaction has written one. That needs no
+  /// stored version, which may be damaged (rule D18).
   public void decided(TxnId txn, LogTail tail) {
     for (Channel channel : channels.all()) {
       String peer = channel.peer().cluster();
@@ -180,20 +185,30 @@ public record OutboxRules(Configuration configuration, Channels channels, Timest
           .decided(
               txn,
               name ->
-                  tail.latest(PeerKeys.outgoing(peer, name)).flatMap(Version::value).isPresent());
+                  tail.unapplied(PeerKeys.outgoing(peer, name))
+                      .flatMap(Version::value)
+                      .isPresent());
     }
   }
 
-  /// Returns the announcements that end a block.
-  public List<Announcement> announce(long height, LogTail tail) {
+  /// Returns the announcements that must end a block.
+  public List<Announcement> dueAnnouncements(LogTail tail) {
     List<Announcement> due = new ArrayList<>();
     for (PeerFederation peer : configuration.peers().current()) {
       channels
           .of(peer.name())
           .flatMap(
-              one -> one.announce(peer.id(), configuration.number(), height, time, tail::latest))
+              one -> one.dueAnnouncement(peer.id(), configuration.number(), time, tail::latest))
           .ifPresent(due::add);
     }
     return due;
+  }
+
+  /// Records an announcement that ends a block.
+  public void announced(Announcement announcement, long height) {
+    configuration.peers().current().stream()
+        .filter(peer -> peer.id().equals(announcement.destination()))
+        .flatMap(peer -> channels.of(peer.name()).stream())
+        .forEach(channel -> channel.announced(announcement, height, time));
   }
 }

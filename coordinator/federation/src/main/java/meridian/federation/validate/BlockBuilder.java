@@ -83,10 +83,19 @@ public final class BlockBuilder {
   }
 
   public BlockContents finish() {
-    Optional<Configuration> next = tip.nextConfiguration();
     // A change of configuration must be its block's last entry.
-    if (next.isEmpty()) {
-      tip.outboxes().announce(tip.height() + 1, tip.tail()).forEach(due -> addLeaf(due.leaf()));
+    return finish(
+        tip.nextConfiguration().isEmpty()
+            ? tip.outboxes().dueAnnouncements(tip.tail())
+            : List.of());
+  }
+
+  /// Ends the block with announcements that are known to be the due ones.
+  BlockContents finish(List<Announcement> announcements) {
+    Optional<Configuration> next = tip.nextConfiguration();
+    for (Announcement announcement : announcements) {
+      tip.outboxes().announced(announcement, tip.height() + 1);
+      addLeaf(announcement.leaf());
     }
     return new BlockContents(tip.end(), leaves, next);
   }

@@ -7,6 +7,7 @@ import meridian.entry.Decision;
 import meridian.entry.LogEntry;
 import meridian.federation.block.Block;
 import meridian.federation.block.ChainHead;
+import meridian.federation.entry.Announcement;
 import meridian.federation.entry.BlockProofs;
 import meridian.federation.entry.Entry;
 import meridian.federation.entry.SignedRequest;
@@ -118,7 +119,7 @@ public final class Validator {
         rebuilt.add(Entry.decode(leaf), leaf);
       }
     }
-    rebuilt.finish();
+    rebuilt.finish(Announcement.allIn(block.entries()));
   }
 
   /// Makes additions to damaged values lose their keys instead of failing. From then on, the state

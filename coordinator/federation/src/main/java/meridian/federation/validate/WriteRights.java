@@ -1,10 +1,12 @@
 package meridian.federation.validate;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.federation.membership.Configuration;
@@ -117,9 +119,40 @@ public final class WriteRights {
         refusal = refusalOfCall(agreed, caller.get(), call);
       }
     }
-    return refusal.isPresent()
-        ? refusal
-        : firstRefusal(call, key -> refusalOfPeerKey(new Write.Computed(key)));
+    return refusal.or(() -> refusalOfPeerKeys(call));
+  }
+
+  private Optional<AbortReason> refusalOfPeerKeys(ProgramCall call) {
+    Set<Key> deleted =
+        call.footprint().writes().stream().anyMatch(this::isReceived)
+            ? call.onlyDeleted()
+            : Collections.emptySortedSet();
+    return firstRefusal(
+        call,
+        key ->
+            refusalOfPeerKey(
+                deleted.contains(key) ? new Write.Delete(key) : new Write.Computed(key)));
+  }
+
+  /// Whether a key is in the inbox of a current or former peer.
+  private boolean isReceived(Key key) {
+    return PeerKeys.isIncoming(key)
+        && PeerKeys.peerOf(key).filter(configuration.peers().ids()::containsKey).isPresent();
+  }
+
+  /// A member that deletes a message before another has read it would drop it. So the right must
+  /// name the inbox, and the right to write all keys does not include it (rule Z32).
+  private static Optional<AbortReason> unconsumable(List<Key> prefixes, String writer, Key key) {
+    String peer = PeerKeys.peerOf(key).orElseThrow();
+    Key inbox = PeerKeys.consumable(peer, Key.EMPTY);
+    Key message = PeerKeys.consumable(peer, PeerKeys.incomingName(peer, key));
+    return prefixes.stream().anyMatch(one -> one.startsWith(inbox) && message.startsWith(one))
+        ? Optional.empty()
+        : Optional.of(
+            AbortReason.at(
+                AbortReason.Kind.INVALID,
+                key,
+                writer + " may not delete this message: grant `consume` in the cluster file"));
   }
 
   private Optional<AbortReason> refusalOfCall(Agreed agreed, Member caller, ProgramCall call) {
@@ -165,6 +198,9 @@ public final class WriteRights {
               AbortReason.Kind.INVALID,
               key,
               writer + " may not write this key: it is reserved for a member's request ids"));
+    }
+    if (isReceived(key)) {
+      return unconsumable(prefixes, writer, key);
     }
     for (Key prefix : prefixes) {
       if (key.startsWith(prefix)) {

@@ -142,7 +142,7 @@ class FederationSectionTest {
     String file =
         plain
             .replace("rules: 3", "rules: 3\n  peers: [{cluster: bank.yaml}]")
-            .replace("write: [a/]", "send: [bank/a/]");
+            .replace("write: [a/]", "send: [bank/a/], consume: [bank/c/]");
     Configuration first = FederatedConfig.of(read(file, "")).first();
     assertEquals(
         List.of(PeerFederation.of(FederatedConfig.configurationIn(bank), Optional.of(8_192L))),
@@ -157,6 +157,10 @@ class FederationSectionTest {
         rights
             .refusal(1, new Write.Put(PeerKeys.outgoing("bank", Key.utf8("b/1")), Value.EMPTY))
             .isPresent());
+    assertTrue(
+        rights
+            .refusal(1, new Write.Delete(PeerKeys.incoming("bank", 7, Key.utf8("c/1"))))
+            .isEmpty());
     refuses(file.replace("rules: 3", "rules: 2"), "", "peers require `rules: 3`");
     refuses(file.replace("bank/a/", "bank"), "", "a slash");
     refuses(file.replace("bank.yaml", "cluster.yaml"), "", "cannot name each other");

@@ -1,6 +1,7 @@
 package meridian.federation.courier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -239,6 +240,16 @@ class CourierTest {
     courier.receive(new PeerAddress(west.first.hash(), new NodeId(3)), honest, NOW);
     east.servers.run(500);
     assertEquals(1, east.status().received());
+  }
+
+  @Test
+  void earlierRulesRefuseOnlyTheKeysThatLookLikeMessages() {
+    var earlier = new SimulatedFederation(west.first.withRules(2));
+    Write message = new Write.Put(PeerKeys.outgoing("east", Key.utf8("a")), Value.EMPTY);
+    assertFalse(earlier.commit(1, List.of(message)) instanceof ClientMessage.Ended);
+    Write other = new Write.Put(PeerKeys.of("east").start(), Value.EMPTY);
+    var ended = assertInstanceOf(ClientMessage.Ended.class, earlier.commit(1, List.of(other)));
+    assertInstanceOf(Outcome.Committed.class, ended.outcome());
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import meridian.entry.Decision;
 import meridian.federation.block.Block;
@@ -30,6 +31,7 @@ import meridian.federation.membership.PeerFederation;
 import meridian.federation.membership.Peers;
 import meridian.federation.membership.Roster;
 import meridian.federation.membership.TestFederation;
+import meridian.federation.validate.WriteRights;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
@@ -126,6 +128,116 @@ class ChannelTest {
             IntStream.range(0, programs)
                 .mapToObj(_ -> new BatchedProgram(west.id(1), List.of(PeerChain.SHARD), code))
                 .toList());
+  }
+
+  /// Lets the first member of `east` delete the messages whose names begin with `a`.
+  private void grantConsumption() {
+    List<Member> members = new ArrayList<>(east.configuration().members());
+    Member old = members.getFirst();
+    List<Key> rights = List.of(Key.EMPTY, PeerKeys.consumable("west", Key.utf8("a")));
+    members.set(
+        0, new Member(old.number(), old.name(), old.key(), old.authority(), rights, old.servers()));
+    Roster before = Roster.of(east.configuration()).signers();
+    west.commit(
+        new PeerConfiguration(
+            east.first.hash(), before, east.change(east.configuration().successor(members))));
+    east.hear(west);
+  }
+
+  private static Write deletion(long number, String name) {
+    return new Write.Delete(PeerKeys.incoming("west", number, Key.utf8(name)));
+  }
+
+  @Test
+  void onlyTheRightToConsumeDeletesAMessage() {
+    grantConsumption();
+    assertTrue(east.takes(east.signed(east.local(1, deletion(1, "a")))));
+    assertFalse(east.takes(east.signed(east.local(1, deletion(1, "b")))));
+    assertFalse(east.takes(east.signed(east.local(2, deletion(1, "a")))));
+    Write forged = new Write.Put(deletion(1, "a").key(), Value.EMPTY);
+    assertFalse(east.takes(east.signed(east.local(1, forged))));
+  }
+
+  @Test
+  void aConsumedMessageDoesNotArriveAgain() {
+    grantConsumption();
+    west.send("a");
+    Arrival original = west.announcement(east);
+    east.hear(west);
+    east.vote(east.local(1, deletion(1, "a")));
+    assertFalse(east.takes(original));
+    west.after(2_000);
+    exchange();
+    assertEquals(List.of(), east.inbox());
+    west.send("a");
+    exchange();
+    assertEquals(List.of("2 a"), east.inbox());
+    east.changePeers(Peers.NONE);
+    assertFalse(east.takes(east.signed(east.local(2, deletion(2, "a")))));
+    assertTrue(east.takes(east.signed(east.local(1, deletion(2, "a")))));
+  }
+
+  @Test
+  void aDeletionCannotLieInWaitForAMessage() {
+    grantConsumption();
+    TxnPart early = east.across(List.of(), deletion(1, "a"));
+    assertInstanceOf(Decision.Commit.class, east.vote(early));
+    west.send("a");
+    assertEquals(AbortReason.Kind.LOCK_CONFLICT, refusal(east.hear(west).orElseThrow()));
+    assertEquals(
+        AbortReason.Kind.LOCK_CONFLICT,
+        refusal(east.vote(east.across(List.of(), deletion(2, "a")))));
+    east.decide(early, new Decision.Commit(east.time.plusMillis(1)));
+    east.after(250);
+    east.hear(west);
+    assertEquals(List.of("1 a"), east.inbox());
+  }
+
+  @Test
+  void aProgramCanConsumeAMessageButNotForgeOne() {
+    grantConsumption();
+    Key message = deletion(1, "a").key();
+    var rights = new WriteRights(east.configuration());
+    Map<String, Value> arguments = Map.of("key", Value.wrap(message.unsafeBytes()));
+    Function<String, ProgramCall> call = text -> ProgramCall.of(Program.parse(text), arguments);
+    ProgramCall consuming =
+        ProgramCall.of(
+            Program.parse(
+                """
+            let key = 0xff ++ "peer/west/in/" ++ message ++ "/" ++ to
+            let amount = get key
+            require exists amount else "no such message"
+            delete key
+            add ("balance/" ++ to) amount
+            """),
+            Map.of("message", Value.utf8("0000000000000001"), "to", Value.utf8("a")));
+    assertTrue(consuming.footprint().writes().contains(message));
+    assertEquals(Optional.empty(), rights.refusal(1, consuming));
+    assertTrue(rights.refusal(2, consuming).isPresent());
+    for (String forging :
+        List.of(
+            "put key 1",
+            "delete key\nadd key 1",
+            "put key (get \"x\")",
+            "delete key\nput (get \"x\") 1")) {
+      assertTrue(rights.refusal(1, call.apply(forging)).isPresent(), forging);
+    }
+  }
+
+  @Test
+  void aReplicaCatchesUpWithoutItsDamagedMessages() {
+    west.send("a");
+    west.send("b");
+    west.damage(west.outgoing("a"));
+    west.after(2_000);
+    exchange();
+    exchange();
+    assertEquals(List.of("1 a", "2 b"), east.inbox());
+    west.damage(west.outgoing("b"));
+    TxnPart aborted = west.across(List.of(), west.message("b"));
+    west.vote(aborted);
+    west.decide(aborted, NO);
+    assertEquals(0, west.channel().outbox().backlog());
   }
 
   @Test

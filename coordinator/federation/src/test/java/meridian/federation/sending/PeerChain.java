@@ -2,6 +2,8 @@ package meridian.federation.sending;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +53,11 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.storage.CorruptRecord;
+import meridian.storage.StateStore;
 import meridian.storage.Version;
+import meridian.storage.lmdb.WireRecordFormat;
+import meridian.storage.memory.MemoryDisk;
 
 /// The chain of the shard that has a federation's messages, without agreement. A follower validates
 /// each block. Shard 1 has the keys before `m`, and shard 2 the rest.
@@ -61,6 +67,13 @@ public final class PeerChain {
   final Configuration first;
   final Validator leader;
   final Validator follower;
+
+  /// A replica that only applies the blocks, as it does while it is damaged.
+  private final Validator passive;
+
+  private final MemoryDisk passiveDisk = new MemoryDisk(new WireRecordFormat());
+  private final StateStore passiveStore = passiveDisk.openState();
+
   Timestamp time = Timestamp.ofMillis(TestParts.START_MILLIS);
 
   /// The last block that has an announcement.
@@ -72,6 +85,8 @@ public final class PeerChain {
     this.first = first;
     this.leader = TestChain.validator(first, SHARD);
     this.follower = TestChain.validator(first, SHARD);
+    this.passive = TestChain.validator(first, SHARD, passiveStore);
+    passive.tolerateDamage();
   }
 
   /// All federations have the same members and keys.
@@ -156,10 +171,21 @@ public final class PeerChain {
     leader.apply(head, _ -> {});
     follower.apply(head, _ -> {});
     byte[] stored = Encoder.encode(leader.applied()::write);
+    passive.extend(block);
+    passive.apply(head, _ -> {});
+    assertEquals(Value.wrap(stored), Value.wrap(Encoder.encode(passive.applied()::write)));
     assertEquals(
         Value.wrap(stored),
         Value.wrap(Encoder.encode(Decoder.decode(stored, ValidatorState::read)::write)));
     return block.entries().stream().findFirst().flatMap(leaf -> Entry.decode(leaf).verdict());
+  }
+
+  /// Damages a key of the replica that only applies the blocks.
+  void damage(Key key) {
+    passiveStore.flush(passive.state().versions().flush(passive.state().tables()));
+    passive.state().versions().flushed();
+    assertTrue(passiveDisk.corruptVersion(SHARD, key, () -> 0)); // its newest version
+    assertThrows(CorruptRecord.class, () -> passive.state().latest(key));
   }
 
   void after(long millis) {
@@ -243,11 +269,12 @@ public final class PeerChain {
         .scan(
             PeerKeys.incomingAfter(peer, 0),
             false,
-            (key, _) ->
-                found.add(
-                    PeerKeys.incomingNumber(peer, key)
-                        + " "
-                        + PeerKeys.incomingName(peer, key).toUtf8()));
+            (key, version) ->
+                version.value().isEmpty()
+                    || found.add(
+                        PeerKeys.incomingNumber(peer, key)
+                            + " "
+                            + PeerKeys.incomingName(peer, key).toUtf8()));
     return found;
   }
 

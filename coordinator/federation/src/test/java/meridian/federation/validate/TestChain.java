@@ -33,6 +33,7 @@ import meridian.model.TxnPart;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.ShardMetadata;
+import meridian.storage.StateReader;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
 import meridian.storage.memory.MemoryRecordDisk;
@@ -66,7 +67,16 @@ public final class TestChain {
   }
 
   private static Validator validator(SigningDomain domain, Configuration first, ShardId shard) {
-    var versions = new VersionStore(shard, new MemoryDisk(new WireRecordFormat()).openState());
+    return validator(domain, first, shard, new MemoryDisk(new WireRecordFormat()).openState());
+  }
+
+  public static Validator validator(Configuration first, ShardId shard, StateReader stored) {
+    return validator(TestFederation.domain(first), first, shard, stored);
+  }
+
+  private static Validator validator(
+      SigningDomain domain, Configuration first, ShardId shard, StateReader stored) {
+    var versions = new VersionStore(shard, stored);
     return new Validator(
         domain,
         new ShardState(shard, versions, ShardMetadata.empty()),

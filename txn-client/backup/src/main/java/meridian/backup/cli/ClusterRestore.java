@@ -152,6 +152,7 @@ record ClusterRestore(
 
   private RestoreRun run(Database database) {
     var run = new RestoreRun(database, backup, mapping, err());
+    run.skip(FederationChecks.skippedMessages(database, err()));
     if (dropsExpiry) {
       run.dropExpiry();
     }

@@ -8,6 +8,7 @@ import meridian.backup.KeyMapping;
 import meridian.backup.ProgressReporter;
 import meridian.backup.Row;
 import meridian.backup.RowIterator;
+import meridian.backup.SkippedMessages;
 import meridian.backup.format.Backup;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
@@ -40,6 +41,10 @@ final class FederationChecks {
         progress.add(1, row.get().size());
       }
     }
+  }
+
+  static SkippedMessages skippedMessages(Database database, PrintWriter err) {
+    return new SkippedMessages(() -> isFederation(database), err);
   }
 
   /// Only a federation's procedures have their own rights.

@@ -229,11 +229,16 @@ public final class ImportCommand extends ImportExportCommand {
                   database, "the expiry of the key " + key, "remove the deadlines from the input"));
       var epoch = EpochCheck.begin(database);
       var writer = new BatchWriter(database.withReservedKeys());
+      var messages = FederationChecks.skippedMessages(database, err);
       try {
         new ImportRun(rows, bad == BadRows.skip, err)
             .run(
                 "imported",
-                writer::put,
+                row -> {
+                  if (!messages.test(row.key())) {
+                    writer.put(row);
+                  }
+                },
                 () -> {
                   writer.finish();
                   epoch.confirm();

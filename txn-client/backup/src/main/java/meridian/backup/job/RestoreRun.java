@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
@@ -61,6 +62,7 @@ public final class RestoreRun {
   private final KeyRange target;
   private final PrintWriter err;
   private UnaryOperator<RowIterator> selection = UnaryOperator.identity();
+  private Predicate<Key> isSkipped = _ -> false;
 
   public RestoreRun(Database database, Backup backup, KeyMapping mapping, PrintWriter err) {
     this(database, Io.threaded(database), backup, mapping, err);
@@ -78,6 +80,11 @@ public final class RestoreRun {
   /// Makes this run restore the backup's [PermanentRows].
   public void dropExpiry() {
     selection = rows -> new PermanentRows(rows, backup.timestamp());
+  }
+
+  /// Makes this run neither write nor compare some keys of the target.
+  public void skip(Predicate<Key> keys) {
+    isSkipped = keys;
   }
 
   /// @return how many rows were written
@@ -205,11 +212,17 @@ public final class RestoreRun {
   }
 
   private RowIterator targetRows(ProgressReporter progress) {
-    return io.reader().apply(target, progress).without(EtcdCopies::isBookkeeping);
+    return io.reader()
+        .apply(target, progress)
+        .without(EtcdCopies::isBookkeeping)
+        .without(isSkipped);
   }
 
   private RowIterator selected(RowIterator rows) {
-    return selection.apply(rows).without(EtcdCopies::isBookkeeping);
+    return selection
+        .apply(rows)
+        .without(EtcdCopies::isBookkeeping)
+        .without(key -> key.startsWith(mapping.from()) && isSkipped.test(mapping.apply(key)));
   }
 
   private void putAll(BatchWriter writer, Consumer<Row> put) throws IOException {
