@@ -87,14 +87,14 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>dev.meridian</groupId>
+          <groupId>dev.meridian.internal</groupId>
           <artifactId>meridian-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>dev.meridian</groupId>
+          <groupId>dev.meridian.internal</groupId>
           <artifactId>meridian-sql</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
