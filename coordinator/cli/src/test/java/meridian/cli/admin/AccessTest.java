@@ -675,10 +675,9 @@ class AccessTest {
   }
 
   @Test
-  void aDetachedPartitionLosesItsGrants() throws Exception {
+  void eachPartitionHasItsOwnGrants() throws Exception {
     addUser("archivist", "");
     addUser("meter", "");
-    admin("root", "role add analysts").ok();
     try (Database db = connect("root", "");
         Connection root = MeridianDriver.connect(db)) {
       sql(root, "create database plant");
@@ -692,32 +691,34 @@ class AccessTest {
             create table nested partition of r for values in (2) partition by list (k);
             create table leaf partition of nested default;
             create table copied partition of r for values in (3)""");
-        sql(admin, "grant all on r to meter");
-        sql(admin, "grant select on r to analysts");
+        refusedSql("0A000", admin, "grant all on kept, r to meter");
+        assertEquals("", sql(admin, "show grants for meter"));
+        sql(admin, "grant all on kept, leaf, copied to meter");
         sql(admin, "grant all on all objects in database plant to archivist");
-        sql(admin, "begin; alter table r detach partition kept; rollback");
         try (Database ofArchivist = connect("archivist", "");
             Connection archivist = MeridianDriver.connect(ofArchivist, plant);
             Database ofMeter = connect("meter", "");
             Connection meter = MeridianDriver.connect(ofMeter, plant)) {
-          sql(archivist, "alter table r detach partition nested");
-          refusedSql("42501", meter, "select k, id from leaf");
-          sql(
-              archivist,
-              "begin; alter table r detach partition copied;"
-                  + " alter table copied alter column k type text; commit");
-          assertEquals("r ALL;kept ALL;", sql(admin, "show grants for meter"));
-          assertEquals("r SELECT;kept SELECT;", sql(admin, "show grants for analysts"));
+          assertEquals("", sql(meter, "select k from kept"));
+          refusedSql("42501", meter, "select k from r");
+          sql(admin, "grant all on all tables in schema public to meter");
           sql(meter, "insert into r(k) values (1)");
+          assertEquals("1 1;", sql(meter, "select k, count(*) from r group by k"));
+          sql(admin, "create table later partition of r for values in (4)");
+          sql(archivist, "insert into r(k) values (4)");
+          refusedSql("42501", meter, "select k from r");
+          refusedSql("42501", meter, "select k from later");
 
-          sql(admin, "grant select on leaf to meter");
+          sql(archivist, "alter table r detach partition nested");
           assertEquals("", sql(meter, "select k, id from leaf"));
+          sql(admin, "revoke all on r from meter");
+          assertEquals("nested ALL;leaf ALL;", sql(admin, "show grants for meter"));
 
           // The rights in one database do not reach the grants of another.
           List<AccessChange> own = List.of(AccessChange.none(SqlKeyLayout.root(plant)));
           for (TableReplacement foreign :
               List.of(
-                  new TableReplacement(1, TableReplacement.NONE, List.of()),
+                  new TableReplacement(1, plant.base() + 1, List.of()),
                   new TableReplacement(plant.base() + 1, 1, List.of()),
                   new TableReplacement(plant.base() + 1, plant.base() + 1, List.of(1L)))) {
             refused("another database", () -> ofArchivist.changeAccess(foreign.name(), own));

@@ -9,8 +9,7 @@ import meridian.rights.User;
 import meridian.rights.Users;
 import meridian.sql.catalog.TableReplacement;
 
-/// Updates the grants of all users and roles when an SQL table gets a new key prefix, or is
-/// detached.
+/// Updates the grants of all users and roles when an SQL table gets a new key prefix.
 record TableGrantMover(TableReplacement table) {
   /// Moves all grants on the table to its new prefix. Idempotent.
   Users move(Users before) throws Users.BadChange {

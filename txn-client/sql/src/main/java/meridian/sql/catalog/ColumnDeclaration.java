@@ -7,7 +7,7 @@ import java.util.Optional;
 ///
 /// @param type the type as written through a gateway, such as `varchar` or `bigserial`; `[]` if a
 ///   query gives an array of enums; for a domain, its base type; always `inet` or `cidr` for these;
-///   otherwise empty
+///   otherwise empty. A [CollateClause] can follow
 /// @param userType the stored name of the enum or domain to which its values, or their elements,
 ///   belong
 /// @param ownedSequences the numbers of the sequences that are dropped with it (OWNED BY)
@@ -20,6 +20,10 @@ public record ColumnDeclaration(String type, Optional<String> userType, List<Lon
 
   public ColumnDeclaration {
     ownedSequences = List.copyOf(ownedSequences);
+  }
+
+  public Optional<String> collation() {
+    return CollateClause.nameIn(type);
   }
 
   public boolean isSerial() {

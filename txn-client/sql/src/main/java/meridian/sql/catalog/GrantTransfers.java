@@ -3,8 +3,6 @@ package meridian.sql.catalog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -21,24 +19,16 @@ import meridian.txn.Entry;
 /// Transfers a table's grants when the table gets a new number, and with it a new key prefix.
 /// Grants apply to key prefixes and are not transactional, so the schema change only records the
 /// new number, and the grants move after its commit. If the client dies in between, the next schema
-/// change, GRANT or REVOKE moves them. A detached partition loses its grants in the same way, since
-/// nothing shows which of them came from its parent.
+/// change, GRANT or REVOKE moves them.
 public final class GrantTransfers {
   private GrantTransfers() {}
 
-  /// Records the tables to which one statement has given a new number or a new sequence, and those
-  /// that it has detached.
+  /// Records the tables to which one statement has given a new number or a new sequence.
   public static void record(Transaction tx, Catalog before, Catalog after) {
     for (TableDefinition old : before.all(TableDefinition.class)) {
       long from = old.number();
       if (old.equals(after.definitions().get(from))) {
         continue;
-      }
-      if (old.isPartition() && !old.isTemporary()) {
-        after
-            .table(from)
-            .filter(now -> !now.isPartition())
-            .ifPresent(now -> detach(tx, after, now));
       }
       long to =
           after.table(from).isPresent()
@@ -50,26 +40,6 @@ public final class GrantTransfers {
     }
   }
 
-  /// Lists the sequences in the record, because the table may have another number when it is
-  /// applied. Those that another table uses too keep their grants.
-  private static void detach(Transaction tx, Catalog catalog, TableDefinition partition) {
-    List<TableDefinition> family = new PartitionTree(catalog).family(partition);
-    Set<Long> shared =
-        catalog.all(TableDefinition.class).stream()
-            .filter(other -> !family.contains(other))
-            .flatMap(other -> other.columnSequences().stream())
-            .collect(Collectors.toSet());
-    for (TableDefinition table : family) {
-      String numbers =
-          Stream.concat(
-                  Stream.of(table.number(), TableReplacement.NONE),
-                  table.columnSequences().stream().filter(one -> !shared.contains(one)))
-              .map(String::valueOf)
-              .collect(Collectors.joining(" "));
-      tx.put(SqlKeyLayout.detachment(table.number()), Value.utf8(numbers));
-    }
-  }
-
   /// Applies all recorded grant transfers, oldest first: a table may have been replaced twice.
   ///
   /// @throws MeridianException if a transfer must be retried
@@ -77,10 +47,7 @@ public final class GrantTransfers {
     List<TableReplacement> pending = kv.read(ReadOptions.STRICT, tx -> pending(tx, database));
     for (TableReplacement one : pending) {
       move(kv, one);
-      Key record =
-          one.to() == TableReplacement.NONE
-              ? SqlKeyLayout.detachment(one.from())
-              : SqlKeyLayout.successor(one.from());
+      Key record = SqlKeyLayout.successor(one.from());
       kv.transact(
           tx -> {
             if (pending(tx, database)
@@ -97,10 +64,7 @@ public final class GrantTransfers {
       List<Long> numbers =
           Stream.of(record.value().toUtf8().split(" ", -1)).map(Long::valueOf).toList();
       long to = numbers.get(1);
-      List<Long> sequences =
-          to == TableReplacement.NONE
-              ? numbers.subList(2, numbers.size())
-              : sequences(database.catalog(tx), to);
+      List<Long> sequences = sequences(database.catalog(tx), to);
       pending.add(new TableReplacement(numbers.getFirst(), to, sequences));
     }
     pending.sort(Comparator.comparingLong(TableReplacement::from));
@@ -127,8 +91,7 @@ public final class GrantTransfers {
       if (refused.errorReason() == ErrorReason.UNAUTHENTICATED
           || refused.reason().isPresent()
           || (refused.errorReason() == ErrorReason.PERMISSION_DENIED
-              && (replacement.to() == TableReplacement.NONE
-                  || !DatabaseId.of(replacement.from()).isDefault()))) {
+              && !DatabaseId.of(replacement.from()).isDefault())) {
         throw refused;
       }
     }

@@ -260,12 +260,6 @@ public final class SqlKeyLayout {
     return note(DatabaseId.of(table), "successor " + table);
   }
 
-  /// Returns the key of the note that a detached partition has yet to lose its grants. It is among
-  /// the [#successors], and precedes the table's [#successor].
-  static Key detachment(long table) {
-    return note(DatabaseId.of(table), "successor  " + table);
-  }
-
   public static KeyRange successors(DatabaseId database) {
     return KeyRange.of(note(database, "successor "), note(database, "successor!"));
   }

@@ -13,15 +13,12 @@ import meridian.model.SqlSpace;
 /// the table's grants to the new prefix, the client sends an access-change request with [#name] in
 /// place of a user name. Servers recognize this special name, and move all grants on the table.
 ///
-/// @param to the new number, or [#NONE] for a detached partition, which loses its grants
+/// @param to the new number
 /// @param sequences the numbers of the sequences that a grant on the table covers
 public record TableReplacement(long from, long to, List<Long> sequences) {
-  /// Stands for the new table if the grants are only removed.
-  public static final long NONE = 0;
-
   private static final String NUMBER = "[1-9]\\d{0,17}";
   private static final Pattern NAME =
-      Pattern.compile(SqlSpace.GRANT_MOVE + "(N) to (0|N)((?: N){0,100})".replace("N", NUMBER));
+      Pattern.compile(SqlSpace.GRANT_MOVE + "(N) to (N)((?: N){0,100})".replace("N", NUMBER));
 
   public TableReplacement {
     sequences = List.copyOf(sequences);
@@ -49,17 +46,17 @@ public record TableReplacement(long from, long to, List<Long> sequences) {
 
   /// Returns the prefixes whose grants are revoked, starting with the prefix of the rows.
   public List<Key> oldPrefixes() {
-    return SqlKeyLayout.grantPrefixes(from, to == NONE ? sequences : List.of());
+    return SqlKeyLayout.grantPrefixes(from, List.of());
   }
 
   /// Whether all the definitions that it names are in the database with this root prefix.
   public boolean isWithin(Key root) {
-    return Stream.concat(Stream.of(from, to == NONE ? from : to), sequences.stream())
+    return Stream.concat(Stream.of(from, to), sequences.stream())
         .allMatch(number -> SqlKeyLayout.root(DatabaseId.of(number)).equals(root));
   }
 
   /// The prefixes that a grant on the new table covers.
   public List<Key> newPrefixes() {
-    return to == NONE ? List.of() : SqlKeyLayout.grantPrefixes(to, sequences);
+    return SqlKeyLayout.grantPrefixes(to, sequences);
   }
 }

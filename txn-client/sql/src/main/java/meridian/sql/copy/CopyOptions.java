@@ -12,7 +12,8 @@ import meridian.sql.syntax.Tokens;
 /// The options of COPY.
 ///
 /// @param encoding that of the data, if it is not the client's
-public record CopyOptions(CopyFormat format, boolean hasHeader, Optional<ClientEncoding> encoding) {
+public record CopyOptions(
+    CopyFormat format, boolean hasHeader, boolean freezes, Optional<ClientEncoding> encoding) {
   private static final Set<String> KNOWN =
       Token.words("format header freeze encoding delimiter null quote escape");
   private static final Set<String> FLAGS = Token.words("header freeze");
@@ -35,7 +36,8 @@ public record CopyOptions(CopyFormat format, boolean hasHeader, Optional<ClientE
       in.take("AS");
       put(given, name, FLAGS.contains(name) ? "true" : constant(in));
     }
-    return new CopyOptions(checked(format(given)), hasHeader(given), encoding(given));
+    return new CopyOptions(
+        checked(format(given)), hasHeader(given), isOn(given, "freeze"), encoding(given));
   }
 
   private static String constant(Tokens in) {
@@ -46,11 +48,18 @@ public record CopyOptions(CopyFormat format, boolean hasHeader, Optional<ClientE
   }
 
   private static boolean hasHeader(Map<String, String> given) throws SQLException {
-    return switch (given.getOrDefault("header", "off").toLowerCase(Locale.ROOT)) {
+    if ("match".equalsIgnoreCase(given.get("header"))) {
+      throw unsupported("HEADER MATCH", "use HEADER");
+    }
+    return isOn(given, "header");
+  }
+
+  private static boolean isOn(Map<String, String> given, String flag) throws SQLException {
+    return switch (given.getOrDefault(flag, "off").toLowerCase(Locale.ROOT)) {
       case "true", "on", "1" -> true;
       case "false", "off", "0" -> false;
-      case "match" -> throw unsupported("HEADER MATCH", "use HEADER");
-      default -> throw new SQLException("the COPY option header must be true or false", "42601");
+      default ->
+          throw new SQLException("the COPY option " + flag + " must be true or false", "42601");
     };
   }
 

@@ -52,6 +52,9 @@ public interface Definer {
     /// Stores a successor of the [#catalog], which the transaction then sees.
     void define(Catalog changed);
 
+    /// Notes that TRUNCATE has deleted the rows of a table.
+    void truncated(long table);
+
     /// Sets how many values of a sequence are used up. It takes effect for others with the commit.
     void restart(Definition.Sequence sequence, long taken);
 

@@ -17,14 +17,22 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
   Statement statement() {
     boolean replaces = in.take("OR", "REPLACE");
     boolean isTemporary = isTemporary(in);
-    if (!isTemporary && (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE"))) {
-      in.take("UNLOGGED");
-    }
+    boolean isUnlogged =
+        !isTemporary
+            && (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE"))
+            && in.take("UNLOGGED");
     boolean isUnique = in.peek(1).is("INDEX") && in.take("UNIQUE");
     Kind kind = common.kind("CREATE");
     if ((replaces && !REPLACEABLE.contains(kind))
         || (isTemporary && !MAY_BE_TEMPORARY.contains(kind))) {
       throw in.unexpected();
+    }
+    int schema = in.is("IF", "NOT", "EXISTS") ? 3 : 0;
+    if (isUnlogged
+        && in.peek(schema).value().startsWith("pg_temp")
+        && in.peek(schema + 1).is(".")) {
+      throw new SqlError("42P16", "only temporary relations may be created in temporary schemas")
+          .at(in.offset());
     }
     return switch (kind) {
       case TABLE, MATERIALIZED_VIEW -> table(kind, isTemporary);
@@ -227,9 +235,11 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     String source = in.textSince(start);
     // Every collation that is accepted has the same order, and an index is read in both directions.
     String collation =
-        common.elements().collation()
-            ? "COLLATE " + Identifiers.quoteIdent(in.peek(-1).value()) + " "
-            : "";
+        common
+            .elements()
+            .collation()
+            .map(name -> "COLLATE " + Identifiers.quoteIdent(name) + " ")
+            .orElse("");
     String operatorClass = new IndexParser(in, queries.expressions()).operatorClass();
     boolean isDescending = in.takeAny("ASC", "DESC").equals("DESC");
     String unusual = isDescending ? "NULLS LAST" : "NULLS FIRST";

@@ -23,6 +23,12 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
       Pattern.compile(
           "replicated|tablespace_column|primary_key|key_column|fillfactor|parallel_workers|deduplicate_items|fastupdate|pages_per_range|autosummarize|buffering|gin_pending_list_limit|n_distinct(_inherited)?|toast_tuple_target|user_catalog_table|security_(barrier|invoker)|oids|(toast\\.)?(log_autovacuum|autovacuum|vacuum)_\\w+");
 
+  private static final Pattern BOOLEAN_PARAMETER =
+      Pattern.compile(
+          "security_(barrier|invoker)|(toast[.])?(autovacuum_enabled|vacuum_truncate)|user_catalog_table|deduplicate_items|fastupdate|autosummarize");
+  private static final Pattern BOOLEAN =
+      Pattern.compile("(?i)t(r(ue?)?)?|f(a(l(se?)?)?)?|y(es?)?|no?|on|off?|[01]");
+
   TableElement element() {
     return in.take("LIKE") ? like() : isAtConstraint() ? constraint() : column(in.name());
   }
@@ -64,15 +70,18 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
 
   private TableElement.Column column(String name, TypeName type) {
     in.refuse("COMPRESSION", "leave it out");
-    boolean hasCollation = false;
+    Optional<String> collation = Optional.empty();
     Optional<Boolean> isNotNull = Optional.empty();
     Optional<TableElement.Value> value = Optional.empty();
     var constraints = new ArrayList<Constraint>();
     while (!in.isAtEnd() && !in.is(",") && !in.is(")")) {
       int at = in.offset();
       Optional<String> constraint = in.after("CONSTRAINT", in::name);
-      if (constraint.isEmpty() && collation()) {
-        hasCollation = true;
+      if (constraint.isEmpty() && in.is("COLLATE")) {
+        if (collation.isPresent()) {
+          throw new SqlError("42601", "multiple COLLATE clauses not allowed").at(at);
+        }
+        collation = collation();
       } else if (in.is("NULL") || in.is("NOT", "NULL")) {
         Optional<Boolean> next = Optional.of(in.expectAny("NULL", "NOT NULL").equals("NOT NULL"));
         if (isNotNull.isPresent() && !isNotNull.equals(next)) {
@@ -95,16 +104,12 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
         constraints.add(constraint(constraint, Optional.of(name)));
       }
     }
-    return new TableElement.Column(name, type, hasCollation, isNotNull, value, constraints);
+    return new TableElement.Column(name, type, collation, isNotNull, value, constraints);
   }
 
-  /// Reads a COLLATE clause, and returns whether one came next.
-  boolean collation() {
-    if (!in.take("COLLATE")) {
-      return false;
-    }
-    expressions.collation();
-    return true;
+  /// Reads a COLLATE clause, if one comes next, and returns its name.
+  Optional<String> collation() {
+    return in.after("COLLATE", expressions::collation);
   }
 
   private TableElement.Value value() {
@@ -232,6 +237,11 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
     String value = in.take("=") ? in.takeAny("-") + in.next().value() : "true";
     if (!PARAMETERS.matcher(name).matches() || (name.equals("oids") && !value.equals("false"))) {
       throw SqlError.unsupported("the storage parameter " + name, "leave it out").at(at);
+    }
+    if (BOOLEAN_PARAMETER.matcher(name).matches() && !BOOLEAN.matcher(value).matches()) {
+      throw new SqlError(
+              "22023", "invalid value for boolean option \"%s\": %s".formatted(name, value))
+          .at(at);
     }
     return Map.entry(name, value);
   }

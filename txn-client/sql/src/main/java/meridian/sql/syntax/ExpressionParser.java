@@ -181,10 +181,7 @@ final class ExpressionParser {
         in.expect("TIME", "ZONE");
         yield new Expr.Call(at, "timezone", List.of(above(level), left));
       }
-      case "COLLATE" -> {
-        collation();
-        yield new Expr.Collate(at, left, in.peek(-1).value());
-      }
+      case "COLLATE" -> new Expr.Collate(at, left, collation());
       default -> infix(at, operator, left, level);
     };
   }
@@ -208,12 +205,13 @@ final class ExpressionParser {
   }
 
   /// Reads the name after COLLATE.
-  void collation() {
+  String collation() {
     int at = in.peek(-1).start();
     String name = in.qualifiedName().getLast();
     if (!COLLATIONS.contains(name)) {
       throw SqlError.unsupported("the collation " + name, "all text has the collation C").at(at);
     }
+    return name;
   }
 
   /// Reads what follows an infix NOT. `a NOT LIKE ANY (b)` means `NOT (a LIKE ALL (b))`.

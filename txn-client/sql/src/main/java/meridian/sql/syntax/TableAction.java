@@ -41,7 +41,7 @@ public sealed interface TableAction {
   sealed interface ColumnChange {}
 
   /// TYPE.
-  record SetType(TypeName type, boolean hasCollation, Optional<String> using)
+  record SetType(TypeName type, Optional<String> collation, Optional<String> using)
       implements ColumnChange {}
 
   /// SET DEFAULT, or without an expression, DROP DEFAULT.

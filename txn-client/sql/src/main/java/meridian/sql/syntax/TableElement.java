@@ -12,7 +12,7 @@ public sealed interface TableElement {
   record Column(
       String name,
       TypeName type,
-      boolean hasCollation,
+      Optional<String> collation,
       Optional<Boolean> isNotNull,
       Optional<Value> value,
       List<Constraint> constraints)

@@ -54,6 +54,7 @@ class ChangeJudgeTest {
       strings = {
         "catalogs",
         "changes",
+        "collations",
         "constraints",
         "corners",
         "definition-texts",

@@ -51,6 +51,10 @@ class DumpJudgeTest {
           "create type app.mood as enum ('sad', 'ok')",
           "create function app.even(n int) returns boolean immutable language sql as 'select n % 2 = 0'",
           "create domain pair as int default 2 check (app.even(value))",
+          "create domain ascii_text as text collate \"C\"",
+          "create type ascii_pair as (a text collate \"POSIX\", b text)",
+          "create table collated (c text collate \"C\" check (upper(c) <> 'É'), d ascii_text check (upper(d) <> 'É'), p ascii_pair check (upper((p).a) <> 'É'))",
+          "insert into collated values ('é', 'é', '(é,é)')",
           "create sequence down as smallint increment -3 maxvalue 5",
           "create table app.t(id smallint generated always as identity (start 7) primary key, s serial,"
               + " m app.mood[] default '{ok}', p pair, ok boolean default (1 in (1, 2)), c bpchar,"

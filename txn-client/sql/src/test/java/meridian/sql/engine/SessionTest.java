@@ -198,6 +198,21 @@ class SessionTest {
   }
 
   @Test
+  void copyFreezeNeedsATableThatIsFreshSinceTheLastSavepoint() {
+    String copy = "COPY f FROM STDIN (FREEZE)";
+    first.copyData = "1\n".getBytes(StandardCharsets.UTF_8);
+    first.each("BEGIN", "CREATE TABLE f (n int)", copy, "COMMIT", "COPY f FROM STDIN (FREEZE off)");
+    assertEquals("55000", first.state(copy));
+    first.each("BEGIN", "TRUNCATE f", copy, "SAVEPOINT s");
+    assertEquals("55000", first.state(copy));
+    first.each("ROLLBACK TO s", "RELEASE s", copy, "COMMIT");
+    first.each("BEGIN", "SAVEPOINT s", "TRUNCATE f", copy, "RELEASE s", copy, "COMMIT");
+    first.each("BEGIN", "SAVEPOINT s", "TRUNCATE f", "ROLLBACK TO s");
+    assertEquals("55000", first.state(copy));
+    first.each("ROLLBACK");
+  }
+
+  @Test
   void aStatementThatStartsAgainSendsItsMessagesOnce() {
     second.each("CREATE INDEX ON t (v)");
     first.each("DO $$ BEGIN RAISE NOTICE 'once'; UPDATE t SET v = 0; END $$");

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Field;
@@ -48,13 +49,29 @@ record TestCatalog(Map<String, MemoryTable> tables) implements Catalog {
               "positive",
               INT4,
               NO_MODIFIER,
+              Collation.DEFAULT,
               false,
               List.of(
                   new DomainType.Check(
                       "positive_check", (value, _) -> value instanceof Integer n && n <= 0))),
           new DomainType<>(
-              20_006, 20_007, "code", VARCHAR, VARCHAR.modifier(List.of(3)), true, List.of()),
-          new DomainType<>(20_008, 20_009, "scores", INT4.array(), NO_MODIFIER, false, List.of()));
+              20_006,
+              20_007,
+              "code",
+              VARCHAR,
+              VARCHAR.modifier(List.of(3)),
+              Collation.DEFAULT,
+              true,
+              List.of()),
+          new DomainType<>(
+              20_008,
+              20_009,
+              "scores",
+              INT4.array(),
+              NO_MODIFIER,
+              Collation.DEFAULT,
+              false,
+              List.of()));
 
   static final TestCatalog WITHOUT_TABLES = new TestCatalog(Map.of());
 

@@ -14,6 +14,7 @@ import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
+import meridian.sql.engine.tree.Derivation;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
@@ -184,9 +185,7 @@ public final class Binder {
   /// an assignment to `target` would. The number of a column is its place among the `fields`.
   public Scalar expression(Expr expression, List<Field> fields, Field target) {
     List<Output> outputs =
-        fields.stream()
-            .map(one -> new Output(one.name(), newColumn(one.type(), one.modifier())))
-            .toList();
+        fields.stream().map(one -> new Output(one.name(), newColumn(one))).toList();
     Scope scope = Scope.outermost().seeing(List.of(Source.unnamed(outputs))).in(Clause.DEFINITION);
     return coercions.assign(
         scalars(scope).bind(expression), target.type(), target.modifier(), target.name());
@@ -202,7 +201,7 @@ public final class Binder {
   private Source source(RecordType row) {
     List<Output> outputs =
         row.fields().orElseThrow().stream()
-            .map(one -> new Output(one.name(), newColumn(one.type(), one.modifier())))
+            .map(one -> new Output(one.name(), newColumn(one)))
             .toList();
     return new Source(
         List.of(row.name()), outputs, Optional.of(Constructors.row(outputs, row)), true, List.of());
@@ -251,14 +250,24 @@ public final class Binder {
     return new Column(columns++, type, modifier);
   }
 
+  /// Returns the column that takes the values of several rows or queries.
+  Column newColumn(Coercions.Unified unified) {
+    return new Column(
+        columns++,
+        unified.type(),
+        unified.modifier(),
+        Derivation.ofAll(unified.values()).collation());
+  }
+
   Column newColumn(Scalar value) {
-    Column column = newColumn(value.type(), value.modifier());
+    var column =
+        new Column(columns++, value.type(), value.modifier(), Derivation.of(value).collation());
     origins.set(column, origins.of(value));
     return column;
   }
 
   Column newColumn(Field field) {
-    Column column = newColumn(field.type(), field.modifier());
+    var column = new Column(columns++, field);
     origins.set(column, field.origin());
     return column;
   }

@@ -4,6 +4,7 @@ import static meridian.sql.engine.types.RecordType.RECORD;
 
 import java.util.List;
 import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.tree.Derivation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.syntax.SqlError;
@@ -37,7 +38,8 @@ final class Collations {
     for (int i = 0; i < Math.min(first.size(), second.size()); i++) {
       Scalar a = first.get(i);
       Scalar b = second.get(i);
-      if (a.type().equals(b.type()) && Scalars.hasCollationC(a) != Scalars.hasCollationC(b)) {
+      if (a.type().equals(b.type())
+          && Derivation.of(a).collation() != Derivation.of(b).collation()) {
         throw SqlError.unsupported(
             "comparing records whose fields have different collations",
             "compare the fields one by one");

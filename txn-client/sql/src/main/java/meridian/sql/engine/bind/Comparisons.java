@@ -248,7 +248,12 @@ record Comparisons(ScalarBinder scalars) {
         needed.equals(element.base()) && !element.equals(UNKNOWN)
             ? Coercions.toBase(array)
             : scalars.coercions().implicit(array, needed.array());
+    Scalar left = test.arguments().getFirst();
+    Scalar right = Scalars.collatedLike(converted, test.arguments().getLast());
     return new Scalar.AnyElement(
-        isAll, test.arguments().getFirst(), converted, Constructors.overLocals(test));
+        isAll,
+        left,
+        converted,
+        Constructors.overLocals(new Call(test.function(), BOOL, left, right)));
   }
 }

@@ -80,7 +80,7 @@ record Constructors(ScalarBinder scalars) {
   }
 
   static Local local(int index, Scalar value) {
-    return new Local(index, value.type(), value.modifier());
+    return new Local(index, value);
   }
 
   /// Returns the same operator, applied to the locals 0 and 1.

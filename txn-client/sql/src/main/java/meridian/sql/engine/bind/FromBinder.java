@@ -143,8 +143,7 @@ record FromBinder(Binder binder, Scope scope) {
                     SqlState.UNDEFINED_TABLE
                         .error("relation \"%s\" does not exist", String.join(".", name))
                         .unknown(name.getLast()));
-    List<Column> columns =
-        table.columns().stream().map(one -> binder.newColumn(one.type(), one.modifier())).toList();
+    List<Column> columns = table.columns().stream().map(one -> binder.newColumn(one)).toList();
     Table.Index primary = table.indexes().getFirst();
     var scan =
         new Relation.Scan(
@@ -281,6 +280,7 @@ record FromBinder(Binder binder, Scope scope) {
           new Output(name, merged(join.side(), binder.coercions.unify(pair, "JOIN/USING"))));
       conditions.add(scalars.operator("=", pair));
     }
+    binder.observer.merged(join, List.copyOf(columns));
     join.on().ifPresent(on -> conditions.add(scalars.condition(on, "JOIN/ON")));
     Relation.concat(left.columns(), right.columns()).stream()
         .filter(one -> !using.contains(one.name()))

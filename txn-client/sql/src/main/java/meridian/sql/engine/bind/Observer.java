@@ -24,6 +24,9 @@ public interface Observer {
   /// Reports the columns of an item of FROM that has a name.
   default void item(From written, List<Output> columns, Scalar wholeRow) {}
 
+  /// Reports the columns that USING or NATURAL has merged.
+  default void merged(From.Join written, List<Output> columns) {}
+
   /// Reports the values that `*`, `t.*` or `(value).*` stands for.
   default void expansion(Expr star, List<Output> values) {}
 

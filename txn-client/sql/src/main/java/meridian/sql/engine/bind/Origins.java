@@ -43,10 +43,6 @@ final class Origins {
   }
 
   List<Field> fields(List<Output> outputs) {
-    return outputs.stream()
-        .map(
-            one ->
-                new Field(one.name(), one.value().type(), one.value().modifier(), of(one.value())))
-        .toList();
+    return outputs.stream().map(one -> one.field(of(one.value()))).toList();
   }
 }

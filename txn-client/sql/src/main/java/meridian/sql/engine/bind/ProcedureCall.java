@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,7 +28,9 @@ record ProcedureCall(Command.Query query, List<Optional<Expr>> outputArguments) 
     // The call has a column of its own, so that it runs once however many outputs it has.
     Scalar.Column row = binder.newColumn(call);
     var called =
-        new Relation.Project(Relation.Values.UNIT, List.of(new Relation.Definition(row, call)));
+        new Relation.Project(
+            Relation.Values.UNIT,
+            List.of(new Relation.Definition(row, withInputsOnly(call, procedure))));
     var result = new Result(called, Selections.fields(row).orElse(List.of(new Output("", row))));
     return new ProcedureCall(
         new Command.Query(result.project(binder), result.fields()),
@@ -37,6 +40,17 @@ record ProcedureCall(Command.Query query, List<Optional<Expr>> outputArguments) 
                     argument(written, position, call.function())
                         .filter(_ -> !isConverted(call.arguments().get(position))))
             .toList());
+  }
+
+  /// The argument of an OUT parameter only holds its place, and is not evaluated.
+  private static Scalar withInputsOnly(Scalar.Call call, Body.Procedure procedure) {
+    var arguments = new ArrayList<>(call.arguments());
+    procedure.outputs().stream()
+        .filter(position -> !procedure.inputs().contains(position))
+        .forEach(
+            position ->
+                arguments.set(position, new Scalar.Constant(arguments.get(position).type(), null)));
+    return new Scalar.Call(call.function(), arguments, call.type(), call.modifier());
   }
 
   /// A variable cannot take an output of another type.

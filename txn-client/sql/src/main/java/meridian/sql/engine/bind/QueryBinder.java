@@ -114,7 +114,7 @@ record QueryBinder(Binder binder) {
       for (int k = 0; k < rows.size(); k++) {
         rows.get(k).set(i, unified.values().get(k));
       }
-      columns.add(binder.newColumn(unified.type(), unified.modifier()));
+      columns.add(binder.newColumn(unified));
     }
     return Result.of(
         new Relation.Values(columns, rows),
@@ -162,7 +162,7 @@ record QueryBinder(Binder binder) {
           binder.coercions.unify(
               List.of(left.outputs().get(i).value(), right.outputs().get(i).value()),
               operation.operator());
-      columns.add(binder.newColumn(unified.type(), unified.modifier()));
+      columns.add(binder.newColumn(unified));
       leftValues.add(unified.values().getFirst());
       rightValues.add(unified.values().getLast());
       if (!isUnionAll(operation)) {

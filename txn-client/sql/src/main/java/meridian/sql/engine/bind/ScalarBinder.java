@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.sql.engine.functions.Body;
-import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Call;
@@ -24,6 +23,7 @@ import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
@@ -213,11 +213,7 @@ record ScalarBinder(Binder binder, Scope scope) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "collations are not supported by type %s", value.type());
     }
-    if (collate.collation().equals("default")) {
-      return value;
-    }
-    Scalar text = coercions().resolved(value);
-    return new Call(Forms.COLLATE_C, List.of(text), text.type(), text.modifier());
+    return Scalars.collated(coercions().resolved(value), Collation.named(collate.collation()));
   }
 
   private Scalar subquery(Expr.Subquery subquery) {

@@ -94,9 +94,7 @@ record Target(
 
   /// Returns new columns for one row of the table.
   List<Column> newRow() {
-    return table.columns().stream()
-        .map(one -> binder.newColumn(one.type(), one.modifier()))
-        .toList();
+    return table.columns().stream().map(one -> binder.newColumn(one)).toList();
   }
 
   Source source(List<Column> row) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.model.Value;
+import meridian.sql.catalog.CollateClause;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
@@ -74,7 +75,7 @@ record Columns(Draft draft) {
     Field field =
         serial
             .map(type -> new Field(column.name(), type))
-            .orElseGet(() -> field(column.name(), column.type(), column.hasCollation()));
+            .orElseGet(() -> field(column.name(), column.type(), column.collation()));
     boolean isCounted =
         serial.isPresent() || column.value().orElse(null) instanceof TableElement.Identity;
     if ((serial.isPresent() && column.value().isPresent())
@@ -85,12 +86,22 @@ record Columns(Draft draft) {
     return field;
   }
 
-  Field field(String name, TypeName written, boolean hasCollation) {
+  Field field(String name, TypeName written, Optional<String> collation) {
     Field type = draft.binder().type(written);
-    if (hasCollation) {
+    if (collation.isPresent()) {
       requireCollatable(type.type());
     }
-    return new Field(name, type.type(), type.modifier());
+    return type.named(name).collated(collation);
+  }
+
+  /// Returns the stored type of a domain or an attribute, which names a user's type.
+  String userTypeText(TypeName written, Field field) {
+    if (field.collateClause().isPresent()) {
+      throw SqlError.unsupported(
+          "another collation for the type " + field.type() + " in a domain or a composite type",
+          "use its base type");
+    }
+    return new Routines(draft).typeText(written);
   }
 
   static void requireCollatable(Type<?> type) {
@@ -136,7 +147,9 @@ record Columns(Draft draft) {
         column
             .declared()
             .typed(
-                userType.isPresent() ? "" : ColumnTypes.declared(type, field.modifier()),
+                CollateClause.appended(
+                    userType.isPresent() ? "" : ColumnTypes.declared(type, field.modifier()),
+                    field.collateClause()),
                 userType));
   }
 

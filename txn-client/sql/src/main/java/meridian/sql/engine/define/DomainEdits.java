@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import meridian.sql.catalog.CollateClause;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
@@ -31,7 +32,7 @@ record DomainEdits(Draft draft) {
   void create(SchemaStatement.CreateDomain statement) {
     QualifiedName name = new UserTypes(draft).created(statement.name());
     TableElement.Column value = statement.value();
-    Field base = new Columns(draft).field("value", value.type(), value.hasCollation());
+    Field base = new Columns(draft).field("value", value.type(), value.collation());
     if (base.type().category() == Category.PSEUDO) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "\"%s\" is not a valid base type for a domain", base.type());
@@ -53,9 +54,11 @@ record DomainEdits(Draft draft) {
             number,
             name.stored(),
             ColumnTypes.encoding(base.type(), base.modifier()),
-            owner.isPresent()
-                ? new Routines(draft).typeText(value.type())
-                : ColumnTypes.declared(base.type(), base.modifier()),
+            CollateClause.appended(
+                owner.isPresent()
+                    ? new Columns(draft).userTypeText(value.type(), base)
+                    : ColumnTypes.declared(base.type(), base.modifier()),
+                base.collateClause()),
             !value.isNotNull().orElse(false),
             initial,
             List.of()));

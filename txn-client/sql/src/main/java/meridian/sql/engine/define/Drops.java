@@ -30,7 +30,7 @@ record Drops(Draft draft) {
     for (Target target : statement.targets()) {
       draft.lookup().optional(statement.ifExists(), () -> find(target)).ifPresent(parts::add);
     }
-    if (statement.isConcurrent() && parts.stream().anyMatch(this::isOfPartitionedTable)) {
+    if (statement.isConcurrent() && parts.stream().anyMatch(this::isOfSharedPartitionedTable)) {
       throw SqlError.unsupported(
           "dropping a partitioned index concurrently", "leave out CONCURRENTLY");
     }
@@ -41,8 +41,13 @@ record Drops(Draft draft) {
     drop(parts, statement.cascades());
   }
 
-  private boolean isOfPartitionedTable(Part part) {
-    return draft.stored().table(part.owner()).filter(TableDefinition::isPartitioned).isPresent();
+  /// CONCURRENTLY means nothing for a temporary table.
+  private boolean isOfSharedPartitionedTable(Part part) {
+    return draft
+        .stored()
+        .table(part.owner())
+        .filter(table -> table.isPartitioned() && !table.isTemporary())
+        .isPresent();
   }
 
   private Part find(Target target) {

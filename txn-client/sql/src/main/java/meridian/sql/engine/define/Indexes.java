@@ -20,6 +20,7 @@ import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.schema.TableRules;
+import meridian.sql.engine.tree.Derivation;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalars;
@@ -27,8 +28,8 @@ import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
-import meridian.sql.engine.types.TextType;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TableElement;
@@ -96,9 +97,7 @@ record Indexes(Draft draft) {
     List<String> classes =
         IntStream.range(0, keys.size())
             .mapToObj(
-                i ->
-                    withoutDefaults(
-                        statement.keys().get(i).operatorClass(), keys.get(i).value().type()))
+                i -> withoutDefaults(statement.keys().get(i).operatorClass(), keys.get(i).value()))
             .toList();
     String method = statement.method().equals("btree") ? "" : statement.method();
     Optional<IndexExpressions> computed =
@@ -128,11 +127,12 @@ record Indexes(Draft draft) {
   }
 
   /// Leaves out the collation and the operator class that a key has anyway.
-  private static String withoutDefaults(String clauses, Type<?> type) {
+  private static String withoutDefaults(String clauses, Scalar key) {
+    Type<?> type = key.type();
     if (clauses.startsWith("COLLATE ")) {
       Columns.requireCollatable(type);
     }
-    String collation = type.base().equals(TextType.NAME) ? "\"C\"" : "\"default\"";
+    String collation = Identifiers.quoteIdent(Derivation.of(key).collation().label);
     return clauses
         .replaceFirst("^COLLATE " + collation + " ?", "")
         .replaceFirst(

@@ -104,7 +104,8 @@ record PartitionEdits(Draft draft) {
               statement
                   .bound()
                   .ifPresentOrElse(
-                      bound -> {
+                      written -> {
+                        Partitioning.Bound bound = bound(parent, written);
                         checkFit(parent, table);
                         attach(parent, table, bound);
                       },
@@ -125,6 +126,17 @@ record PartitionEdits(Draft draft) {
         throw SqlState.FEATURE_NOT_SUPPORTED.error(
             "cannot attach table \"%s\" as a partition because it is referenced by foreign key \"%s\"",
             table.name(), Names.of(key));
+      }
+    }
+    for (ColumnDefinition column : parent.visibleColumns()) {
+      Field wanted = draft.catalog().field(column);
+      if (Lookup.findColumn(table, column.name())
+          .map(draft.catalog()::field)
+          .filter(own -> own.equals(wanted) && own.collation() != wanted.collation())
+          .isPresent()) {
+        throw SqlState.COLLATION_MISMATCH.error(
+            "child table \"%s\" has different collation for column \"%s\"",
+            table.name(), column.name());
       }
     }
     if (table.visibleColumns().size() != parent.visibleColumns().size()
@@ -158,15 +170,21 @@ record PartitionEdits(Draft draft) {
   }
 
   void attach(TableDefinition parent, TableDefinition table, PartitionClause.Bound written) {
+    attach(parent, table, bound(parent, written));
+  }
+
+  private Partitioning.Bound bound(TableDefinition parent, PartitionClause.Bound written) {
+    var bounds = new PartitionBounds(draft.catalog(), parent);
+    return new Partitioning.Bound(
+        parent.number(), data(parent.partitioning().key().orElseThrow(), written, bounds));
+  }
+
+  private void attach(TableDefinition parent, TableDefinition table, Partitioning.Bound bound) {
     if (parent.isTemporary() != table.isTemporary()) {
       throw SqlState.WRONG_OBJECT_TYPE.error(
           "a partition must be temporary if and only if its parent is");
     }
-    var bounds = new PartitionBounds(draft.catalog(), parent);
-    var bound =
-        new Partitioning.Bound(
-            parent.number(), data(parent.partitioning().key().orElseThrow(), written, bounds));
-    bounds.checkNew(table.name(), bound);
+    new PartitionBounds(draft.catalog(), parent).checkNew(table.name(), bound);
     // The default partition loses the rows that the new one admits.
     Stream.concat(
             Stream.of(table),

@@ -122,6 +122,7 @@ record RowWorker(Definer.Step step) {
   }
 
   private void clear(long number) {
+    step.truncated(number);
     Catalog catalog = step.catalog().stored();
     String table = catalog.table(number).orElseThrow().name();
     if (!catalog.table(number).orElseThrow().partitioning().equals(Partitioning.NONE)) {

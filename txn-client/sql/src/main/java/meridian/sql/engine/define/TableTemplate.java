@@ -68,7 +68,7 @@ record TableTemplate(Draft draft, TableDefinition table, Set<Copied> included) {
     return new TableElement.Column(
         column.name(),
         ColumnTypes.parse(type),
-        false,
+        field.collateClause(),
         Optional.of(!column.isNullable()),
         value(column),
         List.of());

@@ -107,7 +107,7 @@ record Tables(Draft draft) {
           new TableElement.Column(
               base.name(),
               base.type(),
-              false,
+              base.collation(),
               clause.isNotNull().filter(isSet -> isSet).or(base::isNotNull),
               clause.value().or(base::value),
               clause.constraints()));

@@ -61,7 +61,7 @@ record TypeChanges(Draft draft) {
     TableDescription old =
         draft.before.description(draft.before.stored().table(table.number()).orElseThrow());
     Field from = draft.catalog().field(column);
-    Field to = new Columns(draft).field(column.name(), change.type(), change.hasCollation());
+    Field to = new Columns(draft).field(column.name(), change.type(), change.collation());
     ColumnDefinition typed = new Columns(draft).typed(column, to);
     Binder binder = draft.binder();
     Scalar source =
@@ -97,6 +97,7 @@ record TypeChanges(Draft draft) {
     var part = new Part.Column(table.number(), column.place());
     Optional<ColumnWork.Keep> keep =
         source.equals(old.reference(old.position(column.place())))
+                && (from.collation() == to.collation() || !isRead(table, column))
             ? keeping(column, from, typed, to)
             : Optional.empty();
     if (keep.isPresent()) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import meridian.sql.catalog.CollateClause;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
@@ -70,18 +71,19 @@ record UserTypes(Draft draft) {
   }
 
   private Definition.CompositeType.Attribute attribute(TableElement.Column written) {
-    Field field = new Columns(draft).field(written.name(), written.type(), written.hasCollation());
+    Field field = new Columns(draft).field(written.name(), written.type(), written.collation());
     Type<?> element = ColumnTypes.element(field.type());
     Columns.requireConcrete(field);
     String type =
         switch (Oids.owner(draft.stored(), element.oid()).orElse(null)) {
           case null -> ColumnTypes.declared(field.type(), field.modifier());
-          case Definition.UserType _ -> new Routines(draft).typeText(written.type());
+          case Definition.UserType _ -> new Columns(draft).userTypeText(written.type(), field);
           default ->
               throw SqlError.unsupported(
                   "an attribute of the row type " + element, "use a composite type");
         };
-    return new Definition.CompositeType.Attribute(written.name(), type);
+    return new Definition.CompositeType.Attribute(
+        written.name(), CollateClause.appended(type, field.collateClause()));
   }
 
   private static void checkLabel(String label) {

@@ -26,11 +26,7 @@ record Views(Draft draft) {
       throw SqlState.SYNTAX_ERROR.error("more column names were specified than there are columns");
     }
     return IntStream.range(0, fields.size())
-        .mapToObj(
-            i ->
-                i < names.size()
-                    ? new Field(names.get(i), fields.get(i).type(), fields.get(i).modifier())
-                    : fields.get(i))
+        .mapToObj(i -> i < names.size() ? fields.get(i).named(names.get(i)) : fields.get(i))
         .toList();
   }
 
@@ -95,6 +91,15 @@ record Views(Draft draft) {
     if (!keepsColumns) {
       throw SqlState.INVALID_TABLE_DEFINITION.error(
           "cannot drop columns from view \"%s\", or change their names or types", old.name());
+    }
+    if (StoredSql.isCurrent(old.query())) {
+      List<Field> former = draft.catalog().view(old).rowType().fields().orElseThrow();
+      for (int i = 0; i < former.size(); i++) {
+        if (former.get(i).collation() != fields.get(i).collation()) {
+          throw SqlState.INVALID_TABLE_DEFINITION.error(
+              "cannot change collation of view column \"%s\"", former.get(i).name());
+        }
+      }
     }
     if (!Collections.disjoint(relations, readers(draft.stored(), Set.of(old.number())))) {
       throw SqlError.unsupported("a view that reads itself", "use WITH RECURSIVE");

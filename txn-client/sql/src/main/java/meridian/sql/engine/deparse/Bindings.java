@@ -22,6 +22,7 @@ final class Bindings implements Observer {
   private final IdentityHashMap<Scalar, Scalar> conversions = new IdentityHashMap<>();
   private final IdentityHashMap<From, List<Item>> items = new IdentityHashMap<>();
   private final IdentityHashMap<Expr, List<Output>> expansions = new IdentityHashMap<>();
+  private final IdentityHashMap<From.Join, List<Output>> merges = new IdentityHashMap<>();
   private int inlinedDepth;
 
   boolean isBound(Expr written) {
@@ -49,6 +50,15 @@ final class Bindings implements Observer {
     return items.getOrDefault(written, List.of());
   }
 
+  List<Output> merged(From.Join written) {
+    return merges.getOrDefault(written, List.of());
+  }
+
+  /// Whether a merged column is more than a column of one side.
+  boolean computesColumns(From.Join written) {
+    return merged(written).stream().anyMatch(one -> !(one.value() instanceof Scalar.Column));
+  }
+
   Optional<List<Output>> expanded(Expr written) {
     return Optional.ofNullable(expansions.get(written));
   }
@@ -57,7 +67,8 @@ final class Bindings implements Observer {
   @Override
   public Scalar occurrence(Scalar value) {
     return switch (value) {
-      case Scalar.Column(int id, var type, int modifier) -> new Scalar.Column(id, type, modifier);
+      case Scalar.Column(int id, var type, int modifier, var collation) ->
+          new Scalar.Column(id, type, modifier, collation);
       case Scalar.Constant one -> new Scalar.Constant(one.type(), one.modifier(), one.value());
       default -> value.map(UnaryOperator.identity());
     };
@@ -78,6 +89,11 @@ final class Bindings implements Observer {
   @Override
   public void item(From written, List<Output> columns, Scalar wholeRow) {
     items.computeIfAbsent(written, _ -> new ArrayList<>()).add(new Item(columns, wholeRow));
+  }
+
+  @Override
+  public void merged(From.Join written, List<Output> columns) {
+    merges.putIfAbsent(written, columns);
   }
 
   @Override

@@ -3,9 +3,14 @@ package meridian.sql.engine.deparse;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
 import meridian.sql.engine.bind.Output;
 import meridian.sql.engine.schema.StoredQuery;
@@ -21,7 +26,11 @@ record FromText(Subject subject, Namespace names) {
   /// A column that USING can name, with the columns that earlier joins have merged into it.
   private record Slot(String name, List<Range.Place> places) {}
 
-  private record Item(Piece text, List<Slot> columns, List<Range> ranges) {}
+  /// @param columns those that the query has seen
+  /// @param present those that it has now, which a list of aliases must cover
+  /// @param naming names the columns of its USING clauses, given the names of those above it
+  private record Item(
+      Piece text, List<Slot> columns, List<Range.Place> present, Consumer<Set<String>> naming) {}
 
   /// Names the items. This comes first, because the queries within must avoid all these names.
   void declare(From written) {
@@ -57,8 +66,11 @@ record FromText(Subject subject, Namespace names) {
     return subject.definition(table.name());
   }
 
-  Piece of(From written) {
-    return item(written).text();
+  List<Piece> of(List<From> written) {
+    List<Item> items = written.stream().map(this::item).toList();
+    items.forEach(item -> item.naming().accept(Set.of()));
+    names.ranges.values().forEach(range -> range.reserve(names.usingNames));
+    return items.stream().map(Item::text).toList();
   }
 
   private Item item(From written) {
@@ -73,18 +85,70 @@ record FromText(Subject subject, Namespace names) {
       }
       case From.Functions functions -> functions(functions);
       case From.Join _, From.UsingAlias _ -> {
-        Item join = join(written, List.of());
-        yield new Item(join.text().explicit(), join.columns(), join.ranges());
+        Item join = join(written);
+        names.hasBareColumns |= subject.bindings.computesColumns(joinIn(written));
+        yield new Item(join.text().explicit(), join.columns(), join.present(), join.naming());
       }
-      case From.Renamed renamed -> {
-        subject.requireSameColumns("the alias of a join");
-        Item join = join(renamed.join(), renamed.alias().columns());
-        yield named(
-            renamed,
-            Piece.of("(", join.text(), ")"),
-            !join.columns().stream().map(Slot::name).toList().equals(columnNames(renamed)));
-      }
+      case From.Renamed renamed -> renamed(renamed);
     };
+  }
+
+  /// Prints a join with an alias. Its old columns keep their names, and new ones must avoid them.
+  private Item renamed(From.Renamed written) {
+    Item join = join(written.join());
+    List<Range.Place> present = join.present();
+    List<String> aliases = written.alias().columns();
+    List<Integer> positions =
+        join.columns().stream().map(one -> present.indexOf(one.places().getFirst())).toList();
+    Range range = range(written);
+    int merged = subject.bindings.merged(joinIn(written.join())).size();
+    range.setColumns(
+        () -> present.stream().map(Range.Place::name).toList(),
+        IntStream.range(0, aliases.size())
+            .boxed()
+            .collect(Collectors.toMap(positions::get, aliases::get, (one, _) -> one)),
+        positions.stream().filter(position -> position >= 0).toList());
+    Item item =
+        placed(written, Piece.of("(", join.text(), ")", alias(range)), positions, present.size());
+    return new Item(
+        item.text(),
+        item.columns(),
+        item.present(),
+        above -> {
+          // PostgreSQL passes the alias of a merged column on to the columns that it merges.
+          var taken = new HashSet<>(above);
+          for (int i = 0; i < merged; i++) {
+            Slot own = item.columns().get(i);
+            String name = usingName(own, taken);
+            join.columns()
+                .get(i)
+                .places()
+                .forEach(place -> place.range().join(place.column(), name));
+          }
+          item.naming().accept(above);
+          join.naming().accept(above);
+        });
+  }
+
+  private static From.Join joinIn(From written) {
+    return written instanceof From.UsingAlias alias ? alias.join() : (From.Join) written;
+  }
+
+  /// Names a merged column, unless a join above has done that.
+  private String usingName(Slot merged, Set<String> taken) {
+    Range.Place first = merged.places().getFirst();
+    taken.addAll(names.usingNames);
+    String name =
+        first
+            .range()
+            .joinedName(first.column())
+            .orElseGet(() -> Range.distinct(merged.name(), taken));
+    taken.add(name);
+    if (names.hasBareColumns) {
+      names.usingNames.add(name);
+    }
+    merged.places().forEach(place -> place.range().join(place.column(), name));
+    return name;
   }
 
   private Item table(From.Table table) {
@@ -121,7 +185,11 @@ record FromText(Subject subject, Namespace names) {
     }
     boolean hasAlias = table.alias().name().isPresent() || !range.name.equals(ownName);
     Piece alias = out -> (hasAlias || range.needsAliases() ? alias(range) : Piece.NONE).write(out);
-    return placed(table, Piece.of(table.isOnly() ? "ONLY " : "", name, alias), positions);
+    return placed(
+        table,
+        Piece.of(table.isOnly() ? "ONLY " : "", name, alias),
+        positions,
+        relation.map(one -> StoredQuery.columns(one).size()).orElse(seen.size()));
   }
 
   private Item functions(From.Functions written) {
@@ -175,7 +243,10 @@ record FromText(Subject subject, Namespace names) {
     Item item = named(written, text, true);
     String name = Identifiers.quoteIdent(range(written).name);
     return new Item(
-        Piece.of(text, " " + name + "(", Piece.list(columns), ")"), item.columns(), item.ranges());
+        Piece.of(text, " " + name + "(", Piece.list(columns), ")"),
+        item.columns(),
+        item.present(),
+        item.naming());
   }
 
   /// In FROM, a cast must look like a call.
@@ -195,21 +266,13 @@ record FromText(Subject subject, Namespace names) {
   }
 
   /// Prints a join without its parentheses.
-  ///
-  /// @param aliases those of its columns, which PostgreSQL passes on to the columns of USING
-  private Item join(From written, List<String> aliases) {
-    From.Join join = written instanceof From.UsingAlias alias ? alias.join() : (From.Join) written;
+  private Item join(From written) {
+    From.Join join = joinIn(written);
     Item left = item(join.left());
     Item right = item(join.right());
-    List<String> using =
-        join.isNatural()
-            ? left.columns().stream()
-                .map(Slot::name)
-                .filter(name -> right.columns().stream().anyMatch(one -> one.name().equals(name)))
-                .toList()
-            : join.using();
+    List<String> using = subject.bindings.merged(join).stream().map(Output::name).toList();
     List<Slot> sides = Relation.concat(left.columns(), right.columns());
-    List<Range> ranges = Relation.concat(left.ranges(), right.ranges());
+
     var columns = new ArrayList<Slot>();
     for (String name : using) {
       List<Range.Place> places =
@@ -217,12 +280,16 @@ record FromText(Subject subject, Namespace names) {
               .filter(one -> one.name().equals(name))
               .flatMap(one -> one.places().stream())
               .toList();
-      String shown = columns.size() < aliases.size() ? aliases.get(columns.size()) : name;
-      places.forEach(place -> place.range().join(place.column(), shown));
-      columns.add(new Slot(shown, places));
+      columns.add(new Slot(name, places));
     }
-    List<String> merged = columns.stream().map(Slot::name).toList();
-    ranges.forEach(range -> range.reserve(merged));
+    List<Slot> merged = List.copyOf(columns);
+    List<Range.Place> present =
+        Stream.concat(
+                merged.stream().map(one -> one.places().getFirst()),
+                Relation.concat(left.present(), right.present()).stream()
+                    .filter(
+                        place -> merged.stream().noneMatch(one -> one.places().contains(place))))
+            .toList();
     sides.stream().filter(one -> !using.contains(one.name())).forEach(columns::add);
 
     boolean isCross = using.isEmpty() && join.on().isEmpty();
@@ -230,7 +297,13 @@ record FromText(Subject subject, Namespace names) {
         !using.isEmpty()
             ? Piece.of(
                 " USING (",
-                String.join(", ", merged.stream().map(Identifiers::quoteIdent).toList()),
+                Piece.list(
+                    merged.stream()
+                        .<Piece>map(
+                            one ->
+                                out ->
+                                    out.add(Identifiers.quoteIdent(one.places().getFirst().name())))
+                        .toList()),
                 written instanceof From.UsingAlias alias
                     ? ") AS " + Identifiers.quoteIdent(alias.name())
                     : ")")
@@ -246,7 +319,13 @@ record FromText(Subject subject, Namespace names) {
     return new Item(
         Piece.of(left.text(), Piece.clause(keyword, Layout.HALF_STEP, second), condition),
         columns,
-        ranges);
+        present,
+        above -> {
+          var taken = new HashSet<>(above);
+          merged.forEach(one -> usingName(one, taken));
+          left.naming().accept(taken);
+          right.naming().accept(taken);
+        });
   }
 
   /// Adds its alias to an item that is no table.
@@ -255,7 +334,10 @@ record FromText(Subject subject, Namespace names) {
     Range range = range(written);
     range.setColumns(listsColumns ? List.of() : columns, columns);
     return placed(
-        written, Piece.of(text, alias(range)), IntStream.range(0, columns.size()).boxed().toList());
+        written,
+        Piece.of(text, alias(range)),
+        IntStream.range(0, columns.size()).boxed().toList(),
+        columns.size());
   }
 
   private static Piece alias(Range range) {
@@ -271,7 +353,8 @@ record FromText(Subject subject, Namespace names) {
   /// Makes the bound columns of an item known to the expressions that are printed from now on.
   ///
   /// @param positions the present position of each column that the query sees; -1 if it is dropped
-  private Item placed(From written, Piece text, List<Integer> positions) {
+  /// @param width how many columns it has now
+  private Item placed(From written, Piece text, List<Integer> positions, int width) {
     Range range = range(written);
     for (Bindings.Item bound : subject.bindings.items(written)) {
       place(bound.wholeRow(), new Range.Place(range, Range.Place.WHOLE_ROW));
@@ -288,7 +371,8 @@ record FromText(Subject subject, Namespace names) {
             .mapToObj(
                 i -> new Slot(columns.get(i), List.of(new Range.Place(range, positions.get(i)))))
             .toList(),
-        List.of(range));
+        IntStream.range(0, width).mapToObj(i -> new Range.Place(range, i)).toList(),
+        range::reserve);
   }
 
   private void place(Scalar column, Range.Place place) {

@@ -15,6 +15,12 @@ final class Namespace {
 
   final IdentityHashMap<From, Range> ranges = new IdentityHashMap<>();
 
+  /// Whether a join computes a merged column, which no item of FROM can then qualify.
+  boolean hasBareColumns;
+
+  /// If it [#hasBareColumns], the names in its USING clauses, which all other columns must avoid.
+  final Set<String> usingNames = new HashSet<>();
+
   /// PostgreSQL stores a view as a rule, which has the rows `old` and `new`.
   Namespace() {
     this(Set.of("old", "new"), Set.of());

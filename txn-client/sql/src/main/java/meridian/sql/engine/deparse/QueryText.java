@@ -168,8 +168,7 @@ record QueryText(Subject subject, List<String> columns, boolean showsNames) {
   }
 
   private Body select(Query.Select select, List<Query.Order> order, ExpressionText expressions) {
-    List<Piece> from =
-        select.from().stream().map(new FromText(subject, expressions.names())::of).toList();
+    List<Piece> from = new FromText(subject, expressions.names()).of(select.from());
     var outputs = new ArrayList<Value>();
     for (Query.Item item : select.items()) {
       boolean isStar = subject.bindings.expanded(item.value()).isPresent();

@@ -5,7 +5,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.syntax.Identifiers;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +19,21 @@ final class Range {
   record Place(Range range, int column) {
     static final int WHOLE_ROW = -1;
     static final int DOMAIN_VALUE = -2;
+
+    String name() {
+      return range.columns().get(column);
+    }
   }
 
   final String name;
 
   /// The names that its columns have without a list of aliases.
-  private List<String> ownNames = List.of();
+  private Supplier<List<String>> ownNames = List::of;
 
-  private List<String> wantedNames = List.of();
+  private Supplier<List<String>> wantedNames = List::of;
+
+  /// The columns that get their names before the others.
+  private List<Integer> preferred = List.of();
 
   /// The columns that USING names. They get their names first.
   private final Map<Integer, String> joined = new HashMap<>();
@@ -51,15 +62,33 @@ final class Range {
   }
 
   void setColumns(List<String> own, List<String> wanted) {
+    ownNames = () -> own;
+    wantedNames = () -> wanted;
+  }
+
+  /// Gives it the columns of a join, whose names are not final yet.
+  ///
+  /// @param old the positions of those that the join had when it was written
+  void setColumns(Supplier<List<String>> own, Map<Integer, String> aliases, List<Integer> old) {
     ownNames = own;
-    wantedNames = wanted;
+    preferred = old;
+    wantedNames =
+        () -> {
+          var wanted = new ArrayList<>(own.get());
+          old.stream().filter(aliases::containsKey).forEach(i -> wanted.set(i, aliases.get(i)));
+          return wanted;
+        };
+  }
+
+  Optional<String> joinedName(int column) {
+    return Optional.ofNullable(joined.get(column));
   }
 
   void join(int column, String as) {
     joined.put(column, as);
   }
 
-  void reserve(List<String> names) {
+  void reserve(Set<String> names) {
     reserved.addAll(names);
   }
 
@@ -67,16 +96,17 @@ final class Range {
   List<String> columns() {
     if (columns == null) {
       var taken = new HashSet<>(reserved);
-      columns = new ArrayList<>();
-      for (int i = 0; i < wantedNames.size(); i++) {
-        String fixed = joined.get(i);
-        columns.add(fixed != null ? fixed : distinct(wantedNames.get(i), taken));
-      }
+      taken.addAll(joined.values());
+      var named = new ArrayList<>(wantedNames.get());
+      Stream.concat(preferred.stream(), IntStream.range(0, named.size()).boxed())
+          .distinct()
+          .forEach(i -> named.set(i, joinedName(i).orElseGet(() -> distinct(named.get(i), taken))));
+      columns = named;
     }
     return columns;
   }
 
   boolean needsAliases() {
-    return !columns().equals(ownNames);
+    return !columns().equals(ownNames.get());
   }
 }

@@ -46,16 +46,6 @@ final class Subject {
         .findFirst();
   }
 
-  /// Gives up on a form whose names could mean other columns than they did when it was written.
-  void requireSameColumns(String form) {
-    relations.forEach(
-        (number, former) -> {
-          if (!former.equals(StoredQuery.columns(catalog.stored().get(number)))) {
-            throw new Unprintable(form + " over changed columns");
-          }
-        });
-  }
-
   /// Returns the tokens from an offset on, which tell what the syntax tree leaves out.
   Stream<Token> tokensFrom(int offset) {
     return tokens.subList(index(offset), tokens.size()).stream();

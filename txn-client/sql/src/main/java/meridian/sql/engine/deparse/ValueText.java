@@ -15,6 +15,7 @@ import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Constant;
+import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
@@ -96,8 +97,15 @@ record ValueText(Subject subject) {
       if (name.equals("tableoid")) {
         throw new Unprintable("a system column");
       }
-      subject.requireSameColumns("a merged column");
-      return new Term(Form.COLUMN, Piece.of(Identifiers.quoteIdent(name)));
+      // It has the name of the columns that it merges.
+      Optional<Range.Place> merged =
+          Scalars.columns(value).stream().boxed().findFirst().map(subject.places::get);
+      return new Term(
+          Form.COLUMN,
+          out ->
+              out.add(
+                  Identifiers.quoteIdent(
+                      merged.flatMap(one -> one.range().joinedName(one.column())).orElse(name))));
     }
     Range.Place place = place(column);
     Range range = place.range();
@@ -109,8 +117,7 @@ record ValueText(Subject subject) {
                 switch (place.column()) {
                   case Range.Place.DOMAIN_VALUE -> "VALUE";
                   case Range.Place.WHOLE_ROW -> qualifier + "*";
-                  default ->
-                      qualifier + Identifiers.quoteIdent(range.columns().get(place.column()));
+                  default -> qualifier + Identifiers.quoteIdent(place.name());
                 }));
   }
 

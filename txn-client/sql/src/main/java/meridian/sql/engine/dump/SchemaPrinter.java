@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CollateClause;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
@@ -145,7 +146,8 @@ public record SchemaPrinter(BoundCatalog catalog) {
         .formatted(
             name(domain),
             domain.types().isEmpty()
-                ? ColumnTypes.declared(base.type(), base.modifier())
+                ? CollateClause.appended(
+                    ColumnTypes.declared(base.type(), base.modifier()), base.collateClause())
                 : new ObjectTexts(catalog).shownType(domain.source()),
             domain
                 .initial()

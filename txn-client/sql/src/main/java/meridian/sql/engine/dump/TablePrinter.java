@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.catalog.CollateClause;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -192,7 +193,7 @@ record TablePrinter(BoundCatalog catalog, TableDefinition table) {
         };
     return quoteIdent(column.name())
         + " "
-        + type(column)
+        + CollateClause.appended(type(column), column.declared().collation())
         + filling
         + (column.isNullable() ? "" : " NOT NULL");
   }

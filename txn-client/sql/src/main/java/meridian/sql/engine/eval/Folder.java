@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.tree.Derivation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.tree.Scalar.Local;
@@ -82,8 +83,8 @@ public final class Folder {
       return call;
     }
     // A constant of type `name` would have the collation C, which the call may lack.
-    boolean losesCollation = call.type().equals(NAME) && !Scalars.hasCollationC(call);
-    return call.is(Forms.COLLATE_C) || losesCollation
+    boolean losesCollation = call.type().equals(NAME) && !Derivation.of(call).isAsciiOnly();
+    return Forms.collationOf(call.function()).isPresent() || losesCollation
         ? call
         : keepingCollation(call, evaluated(call));
   }
@@ -105,9 +106,7 @@ public final class Folder {
 
   /// A constant has no operands from which to inherit a collation, so it needs a mark.
   private static Scalar keepingCollation(Scalar original, Constant value) {
-    return value.value() != null && Scalars.hasCollationC(original) && !Scalars.hasCollationC(value)
-        ? new Scalar.Call(Forms.COLLATE_C, List.of(value), value.type(), value.modifier())
-        : value;
+    return value.value() == null ? value : Scalars.collatedLike(original, value);
   }
 
   private Scalar logical(Scalar.Logical logical) {
@@ -170,10 +169,7 @@ public final class Folder {
   private Scalar let(Scalar.Let let) {
     List<Scalar> values = Scalar.map(let.values(), this::fold);
     var known = new ArrayList<Scalar>();
-    values.forEach(
-        value ->
-            known.add(
-                isFree(value) ? value : new Local(known.size(), value.type(), value.modifier())));
+    values.forEach(value -> known.add(isFree(value) ? value : new Local(known.size(), value)));
     Scalar body = within(known, let.body());
     return values.stream().allMatch(Folder::isFree) || !usesLocals(body)
         ? body

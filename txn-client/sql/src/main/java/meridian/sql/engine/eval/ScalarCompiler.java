@@ -11,11 +11,11 @@ import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.CallSite;
 import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.tree.Derivation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.AnyElement;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalar.Constant;
-import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Members;
 import meridian.sql.engine.types.Type;
@@ -70,7 +70,7 @@ public final class ScalarCompiler {
       }
       case Column outer -> slot(slots.ofColumn(outer.id()));
       case Scalar.Local local -> slot(locals + local.index());
-      case Scalar.Parameter(int number, _) -> (_, frame) -> frame.parameters().get(number - 1);
+      case Scalar.Parameter(int number, _, _) -> (_, frame) -> frame.parameters().get(number - 1);
       case Scalar.Call call -> call(call);
       case Scalar.Logical logical -> logical(logical.isAnd(), compile(logical.operands()));
       case Scalar.Case choice -> choice(compile(choice.conditions()), compile(choice.results()));
@@ -89,7 +89,7 @@ public final class ScalarCompiler {
     return new CallSite(
         call.arguments().stream().<Type<?>>map(Scalar::type).toList(),
         call.type(),
-        call.arguments().stream().anyMatch(Scalars::hasCollationC));
+        Derivation.ofAll(call.arguments()).isAsciiOnly());
   }
 
   private static Evaluator slot(int slot) {
@@ -291,7 +291,7 @@ public final class ScalarCompiler {
     boolean isOperandFirst =
         sides
             .getFirst()
-            .contains(part -> part instanceof Scalar.Local(int index, _, _) && index == 0);
+            .contains(part -> part instanceof Scalar.Local(int index, _, _, _) && index == 0);
     Evaluator probe = body(isOperandFirst ? sides.getFirst() : sides.getLast(), first);
     Evaluator element = body(isOperandFirst ? sides.getLast() : sides.getFirst(), first);
     Evaluator linear = anyElement(any, slot(first), array);

@@ -139,8 +139,8 @@ final class Terms {
     return switch (scalar) {
       case Scalar.Constant constant -> constant(constant);
       case Column column -> columns.getOrDefault(column.id(), () -> "?").get();
-      case Scalar.Parameter(int number, _) -> "$" + number;
-      case Scalar.Local(int index, _, _) ->
+      case Scalar.Parameter(int number, _, _) -> "$" + number;
+      case Scalar.Local(int index, _, _, _) ->
           index < locals.size() ? within(List.of(), locals.get(index)) : "?";
       case Scalar.Call call -> call(call);
       case Scalar.Logical(boolean isAnd, var operands) ->

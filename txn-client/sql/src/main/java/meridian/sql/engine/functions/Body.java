@@ -49,6 +49,7 @@ public sealed interface Body {
   /// Marks the body of a procedure. Its row has the outputs among its parameters too, and returns
   /// them as a record.
   interface Procedure extends UserDefined {
+
     /// The positions of the outputs among the parameters.
     List<Integer> outputs();
 

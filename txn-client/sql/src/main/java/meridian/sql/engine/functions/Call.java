@@ -46,8 +46,8 @@ public record Call(CallSite site, Context context, @Nullable Object[] arguments)
     return site.resultType;
   }
 
-  /// Whether only ASCII characters count as letters, because an argument is a `name` or has an
-  /// explicit `COLLATE "C"`. Otherwise the character classes are Unicode's, as in `C.UTF-8`.
+  /// Whether only ASCII characters count as letters, because the arguments have a collation such as
+  /// C. Otherwise the character classes are Unicode's, as in `C.UTF-8`.
   public boolean isAsciiOnly() {
     return site.isAsciiOnly;
   }

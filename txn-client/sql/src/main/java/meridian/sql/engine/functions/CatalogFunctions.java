@@ -162,6 +162,11 @@ final class CatalogFunctions {
     declareText(rows, "pg_get_function_arguments", Text.ARGUMENTS);
     declareText(rows, "pg_get_function_identity_arguments", Text.IDENTITY_ARGUMENTS);
     declareText(rows, "pg_get_function_result", Text.RESULT);
+    rows.function("pg_get_function_arg_default", OID, INT4)
+        .stable(
+            TEXT,
+            (context, oid, position) ->
+                SystemObjects.of(context).parameterDefault(oid, position).orElse(null));
     rows.function("pg_get_viewdef", OID, INT4)
         .stable(
             TEXT,

@@ -11,10 +11,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.engine.functions.Overload.Volatility;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.CharType;
+import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.Members;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.RecordValue;
@@ -44,8 +46,11 @@ public final class Forms {
   /// Changes only the type or the modifier.
   public static final Overload RELABEL = strict("relabel", new Body.Same());
 
-  /// Marks a text that has the clause `COLLATE "C"`; see [Call#isAsciiOnly].
-  public static final Overload COLLATE_C = strict("collate C", new Body.Same());
+  /// For each collation, the mark of a text that has its COLLATE clause; see [Call#isAsciiOnly].
+  private static final List<Overload> COLLATE =
+      Stream.of(Collation.values())
+          .map(one -> strict("collate " + one.label, new Body.Same()))
+          .toList();
 
   /// Returns its argument, and keeps the calls around it from being folded.
   public static final Overload UNFOLDED =
@@ -107,6 +112,17 @@ public final class Forms {
   public static final Overload SET_FIELD = lax("set field", PartAssignments::field);
 
   private Forms() {}
+
+  public static Overload collate(Collation collation) {
+    return COLLATE.get(List.of(Collation.values()).indexOf(collation));
+  }
+
+  /// Returns the collation that a function marks its argument with.
+  public static Optional<Collation> collationOf(Overload function) {
+    return function.body() instanceof Body.Same
+        ? Stream.of(Collation.values()).filter(one -> collate(one).equals(function)).findFirst()
+        : Optional.empty();
+  }
 
   /// Adapts a function of `VARIADIC "any"` to a call that passes one array after VARIADIC.
   public static Overload spreading(Overload function) {

@@ -125,7 +125,8 @@ record Restriction(Scalar key, Test test, Scalar value) {
     }
     var plain =
         (Call)
-            decision.map(side -> side instanceof Scalar.Local(int i, _, _) ? locals.get(i) : side);
+            decision.map(
+                side -> side instanceof Scalar.Local(int i, _, _, _) ? locals.get(i) : side);
     return plain.contains(Scalar.Local.class::isInstance)
         ? Stream.empty()
         : bothWays(plain, inclusive(testOf(decision)));

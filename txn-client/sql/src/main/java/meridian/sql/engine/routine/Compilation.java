@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import meridian.sql.engine.catalog.Catalog;
+import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.Type;
@@ -14,6 +15,10 @@ final class Compilation {
   final Catalog catalog;
   final Context context;
   private final boolean isVolatile;
+
+  /// That of the arguments, which all variables take unless it is the default.
+  private final Collation collation;
+
   private final List<Type<?>> types = new ArrayList<>();
 
   /// Whether a column hides a variable of the same name. Otherwise the name is ambiguous.
@@ -25,7 +30,13 @@ final class Compilation {
   /// The variables for the [Signature#outputs].
   final List<Variable> outputs = new ArrayList<>();
 
-  Compilation(Signature signature, boolean isVolatile, Catalog catalog, Context context) {
+  Compilation(
+      Signature signature,
+      boolean isVolatile,
+      Collation collation,
+      Catalog catalog,
+      Context context) {
+    this.collation = collation;
     this.signature = signature;
     this.isVolatile = isVolatile;
     this.catalog = catalog;
@@ -38,7 +49,11 @@ final class Compilation {
 
   Variable declare(Field field, boolean isConstant, boolean isNotNull) {
     types.add(field.type());
-    return new Variable(types.size() - 1, field, isConstant, isNotNull);
+    return new Variable(
+        types.size() - 1,
+        collation == Collation.DEFAULT ? field : field.collated(collation),
+        isConstant,
+        isNotNull);
   }
 
   /// Declares the first variables, which receive the arguments, under the routine's name.

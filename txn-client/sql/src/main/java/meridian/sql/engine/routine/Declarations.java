@@ -76,8 +76,7 @@ final class Declarations {
       throw SqlState.NULL_VALUE_NOT_ALLOWED.error(
           "variable \"%s\" must have a default value, since it's declared NOT NULL", name);
     }
-    Variable variable =
-        source.unit.declare(new Field(name, type.type(), type.modifier()), isConstant, isNotNull);
+    Variable variable = source.unit.declare(type.named(name), isConstant, isNotNull);
     initializers.add(
         Step.of(
             call -> {

@@ -16,6 +16,7 @@ import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.functions.Overload.Volatility;
 import meridian.sql.engine.tree.Trigger;
+import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
@@ -43,12 +44,15 @@ public final class Routine {
   private final Volatility volatility;
   private final boolean isStrict;
   private final FunctionSource.Traits traits;
+  private final Collation collation;
 
   /// Threads may race to replace it, which only costs time.
   private volatile @Nullable Program program;
 
-  /// A polymorphic routine is compiled for each list of argument types.
-  private final Map<List<Type<?>>, Routine> instances = new ConcurrentHashMap<>();
+  /// What the plans of a routine depend on. The types are listed only if it is polymorphic.
+  private record Inputs(List<Type<?>> types, boolean isAsciiOnly) {}
+
+  private final Map<Inputs, Routine> instances = new ConcurrentHashMap<>();
 
   /// @param isSql whether its language is SQL, rather than PL/pgSQL
   public Routine(
@@ -58,6 +62,18 @@ public final class Routine {
       Volatility volatility,
       boolean isStrict,
       FunctionSource.Traits traits) {
+    this(signature, isSql, body, volatility, isStrict, traits, Collation.DEFAULT);
+  }
+
+  private Routine(
+      Signature signature,
+      boolean isSql,
+      String body,
+      Volatility volatility,
+      boolean isStrict,
+      FunctionSource.Traits traits,
+      Collation collation) {
+    this.collation = collation;
     this.traits = traits;
     this.signature = signature;
     this.isSql = isSql;
@@ -187,7 +203,7 @@ public final class Routine {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "trigger functions can only be called as triggers");
     }
-    return (signature.isPolymorphic() ? instance(call) : this)
+    return (signature.isPolymorphic() || call.isAsciiOnly() ? instance(call) : this)
         .call(
             inputs.stream().<@Nullable Object>map(call::value).toList(),
             Optional.empty(),
@@ -195,21 +211,27 @@ public final class Routine {
   }
 
   private Routine instance(Call call) {
-    List<Type<?>> types = IntStream.range(0, call.count()).<Type<?>>mapToObj(call::type).toList();
+    List<Type<?>> types =
+        signature.isPolymorphic()
+            ? IntStream.range(0, call.count()).<Type<?>>mapToObj(call::type).toList()
+            : List.of();
     if (types.contains(RecordType.RECORD) || types.contains(RecordType.RECORD.array())) {
       throw SqlError.unsupported(
           "an anonymous record as a polymorphic argument", "cast it to a composite type");
     }
     return instances.computeIfAbsent(
-        types,
+        new Inputs(types, call.isAsciiOnly()),
         _ ->
             new Routine(
-                signature.resolved(types, call.resultType()),
+                signature.isPolymorphic()
+                    ? signature.resolved(types, call.resultType())
+                    : signature,
                 isSql,
                 body,
                 volatility,
                 isStrict,
-                traits));
+                traits,
+                call.isAsciiOnly() ? Collation.C : Collation.DEFAULT));
   }
 
   /// @param rowType for a trigger, the type of its first two variables
@@ -269,7 +291,8 @@ public final class Routine {
 
   private Program compile(Catalog catalog, Context context) {
 
-    var unit = new Compilation(signature, volatility == Volatility.VOLATILE, catalog, context);
+    var unit =
+        new Compilation(signature, volatility == Volatility.VOLATILE, collation, catalog, context);
     try {
       return isSql ? SqlFunction.compile(body, unit) : BlockParser.compile(body, unit);
     } catch (SqlError invalid) {

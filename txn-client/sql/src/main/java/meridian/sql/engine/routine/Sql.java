@@ -294,7 +294,7 @@ final class Sql {
       if (variable.hasDynamicType()) {
         dynamicTypes.put(variable.slot(), type);
       }
-      Scalar value = new Scalar.Parameter(variable.slot() + 1, type);
+      Scalar value = new Scalar.Parameter(variable.slot() + 1, type, variable.field().collation());
       int modifier = variable.field().modifier();
       return modifier == NO_MODIFIER
           ? value

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CollateClause;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
@@ -135,23 +136,23 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
 
   private Field fieldOfText(String text) {
     return new Binder(withSystem(), NeutralContext.INSTANCE, List.of())
-        .type(ColumnTypes.parse(text));
+        .type(ColumnTypes.parse(CollateClause.removed(text)))
+        .collated(CollateClause.nameIn(text));
   }
 
   private Field field(Definition.CompositeType.Attribute attribute) {
-    Field type = fieldOfText(attribute.type());
-    return new Field(attribute.name(), type.type(), type.modifier());
+    return fieldOfText(attribute.type()).named(attribute.name());
   }
 
   public Field field(ColumnDefinition column) {
     Optional<String> userType = column.declared().userType();
     if (userType.isEmpty()) {
-      Field builtIn = ColumnTypes.of(column.type(), column.declared().type());
-      return new Field(column.name(), builtIn.type(), builtIn.modifier());
+      return ColumnTypes.of(column.type(), column.declared().type()).named(column.name());
     }
     Type<?> type = type(userType(userType.get()));
     boolean isArray = ColumnTypes.isArray(column.type()) && !(type.base() instanceof ArrayType);
-    return new Field(column.name(), isArray ? type.array() : type);
+    return new Field(column.name(), isArray ? type.array() : type)
+        .collated(column.declared().collation());
   }
 
   /// Finds the type of a column by its stored name, whose case earlier formats need not match.
@@ -245,10 +246,7 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
           }
           List<Field> fields =
               IntStream.range(0, bound.size())
-                  .mapToObj(
-                      i ->
-                          new Field(
-                              view.columns().get(i), bound.get(i).type(), bound.get(i).modifier()))
+                  .mapToObj(i -> bound.get(i).named(view.columns().get(i)))
                   .toList();
           return new View(names.of(view).schema(), rowType(view, fields), query, scope);
         });

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import meridian.sql.catalog.CollateClause;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.engine.functions.Types;
 import meridian.sql.engine.types.ArrayType;
@@ -51,7 +52,9 @@ public final class ColumnTypes {
         element(
             ARRAY.matcher(encoding).replaceFirst(""),
             declared.toLowerCase(Locale.ROOT).replace(ColumnDeclaration.SCHEMA, ""));
-    return isArray(encoding) ? new Field("", element.type().array(), element.modifier()) : element;
+    Field field =
+        isArray(encoding) ? new Field("", element.type().array(), element.modifier()) : element;
+    return field.collated(CollateClause.nameIn(declared));
   }
 
   private static Field element(String encoding, String declared) {

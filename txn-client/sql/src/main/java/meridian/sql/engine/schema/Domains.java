@@ -31,6 +31,7 @@ public final class Domains {
         catalog.names().of(domain).name(),
         base.type(),
         base.modifier(),
+        base.collation(),
         !domain.isNullable(),
         checks);
   }
@@ -46,7 +47,8 @@ public final class Domains {
     return ColumnTypes.of(domain.type(), domain.source());
   }
 
-  /// Returns the row that a check reads, whose one column is `value`.
+  /// Returns the row that a check reads, whose one column is `value`. As in PostgreSQL, it has the
+  /// collation of the base type, and not that of the domain.
   public static RecordType value(Field base) {
     return RecordType.of(List.of(new Field("value", base.type(), base.modifier())));
   }

@@ -19,7 +19,7 @@ public final class RowExpression {
   public RowExpression(Scalar value, List<Field> fields) {
     List<Scalar.Column> columns =
         IntStream.range(0, fields.size())
-            .mapToObj(i -> new Scalar.Column(i, fields.get(i).type(), fields.get(i).modifier()))
+            .mapToObj(i -> new Scalar.Column(i, fields.get(i)))
             .toList();
     evaluator = new ScalarCompiler(slots, ScalarCompiler.Subqueries.NONE, columns).compile(value);
   }

@@ -34,7 +34,9 @@ final class Block {
   /// this many, a large transaction therefore stages them first.
   private static final int BUFFERING_SAVEPOINTS_MAX = 4;
 
-  private record Savepoint(String name, List<Runnable> undos) {}
+  /// @param freshTables how many of the [TransactionState#freshTables] precede it
+  private record Savepoint(
+      String name, List<Runnable> undos, int freshTables, boolean wasReadOnly) {}
 
   final TransactionState state;
   private final Environment environment;
@@ -368,7 +370,12 @@ final class Block {
     if (isReadCommitted) {
       undos.add(RowLocks.savepoint(tx));
     }
-    savepoints.add(new Savepoint(name, undos));
+    savepoints.add(
+        new Savepoint(
+            name,
+            undos,
+            state.freshTables.size(),
+            environment.settings.isOn(Setting.TRANSACTION_READ_ONLY)));
   }
 
   void rollbackTo(String name) {
@@ -379,9 +386,19 @@ final class Block {
     hasFailed = false;
   }
 
+  /// Whether it has created or truncated a table since its last savepoint.
+  boolean isFresh(long table) {
+    return state.freshTables.lastIndexOf(table)
+        >= (savepoints.isEmpty() ? 0 : savepoints.getLast().freshTables());
+  }
+
   /// Releases a savepoint and all later ones.
   void release(String name) {
-    from(name).clear();
+    List<Savepoint> released = from(name);
+    if (!released.getFirst().wasReadOnly()) {
+      environment.settings.allowWrites();
+    }
+    released.clear();
     journal.ifPresent(kept -> kept.unwind(savepoints.size(), false));
   }
 

@@ -9,6 +9,7 @@ import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.RowBuffer;
+import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SqlState;
@@ -47,11 +48,27 @@ public final class CopyIn {
     // The data cannot be read again, so the number of its columns must be current.
     transactions.block().ifPresent(Block::preferCurrentDefinitions);
     this.columns = transactions.currentPlan(this::plan, portal).inputColumns().size();
+    if (request.options().freezes()) {
+      requireFreshTable();
+    }
     this.feed = new CopyFeed(request.options(), columns, environment.options.quota().memory());
     portal.onClose(feed::close);
     Memory memory = environment.options.memory().get();
     portal.onClose(memory::close);
     this.rows = new RowBuffer(memory.open());
+  }
+
+  /// FREEZE has no effect, but has the conditions that it has in PostgreSQL.
+  private void requireFreshTable() {
+    if (!(transactions.bind(context -> context.catalog().table(request.table().name())).orElse(null)
+            instanceof KeyValueTable table)
+        || table.isPartitioned()) {
+      throw SqlError.unsupported("COPY FREEZE into a view or a partitioned table", "omit FREEZE");
+    }
+    if (transactions.block().filter(block -> block.isFresh(table.number())).isEmpty()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "cannot perform COPY FREEZE because the table was not created or truncated in the current subtransaction");
+    }
   }
 
   public Format format() {

@@ -104,19 +104,6 @@ record Grants(Database kv, Planning context) {
       }
     }
     send(grant.grantee(), changes);
-    if (!grant.isRevoke() && grant.target() instanceof Grant.Target.Named named) {
-      named.names().forEach(this::warnIfPartitioned);
-    }
-  }
-
-  /// The servers see only keys, and a partitioned table has none of its own.
-  private void warnIfPartitioned(List<String> name) {
-    if (Relations.require(name, context).definition() instanceof TableDefinition table
-        && table.isPartitioned()) {
-      context.environment.warn(
-          "the privilege on %s is granted on its present partitions: the user can name them directly, and a later partition needs another GRANT"
-              .formatted(name.getLast()));
-    }
   }
 
   /// Lists the effective privileges of a user or role.
@@ -175,11 +162,13 @@ record Grants(Database kv, Planning context) {
       case Grant.Target.AllTables(Optional<String> schema) ->
           tablesIn(schema).flatMap(table -> prefixes(table).stream()).toList();
       case Grant.Target.Named(List<List<String>> names, boolean areSequences) ->
-          names.stream().flatMap(name -> prefixes(name, areSequences).stream()).toList();
+          names.stream()
+              .flatMap(name -> prefixes(name, areSequences, grant.isRevoke()).stream())
+              .toList();
     };
   }
 
-  private List<Key> prefixes(List<String> name, boolean isSequence) {
+  private List<Key> prefixes(List<String> name, boolean isSequence, boolean isRevoke) {
     Names.Entry found = Relations.require(name, context);
     if (found.index().isPresent()
         || (isSequence && !(found.definition() instanceof Definition.Sequence))) {
@@ -189,6 +178,13 @@ record Grants(Database kv, Planning context) {
     if (Temporary.has(found.name())) {
       throw SqlError.unsupported(
           "a privilege on a temporary object", "only its session can use it");
+    }
+    // The servers see only keys, and the rows of a partitioned table have the keys of its
+    // partitions.
+    if (!isRevoke && found.definition() instanceof TableDefinition table && table.isPartitioned()) {
+      throw SqlError.unsupported(
+          "a privilege on the partitioned table " + name.getLast(),
+          "grant it on ALL TABLES IN SCHEMA, or on ALL OBJECTS IN DATABASE, which covers later partitions too");
     }
     List<Key> prefixes =
         found.definition() instanceof TableDefinition table

@@ -13,6 +13,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.PreparedQuery;
@@ -213,10 +214,19 @@ final class Running extends Planning implements Definer.Step {
         environment.drawn.remove(one.number());
       }
     }
+    changed.all(TableDefinition.class).stream()
+        .map(TableDefinition::number)
+        .filter(number -> !before.definitions().containsKey(number))
+        .forEach(state.freshTables::add);
     if (changed.version() != before.version()) {
       store(Temporary.without(changed));
     }
     state.deferred.requireIntact(catalog());
+  }
+
+  @Override
+  public void truncated(long table) {
+    state.freshTables.add(table);
   }
 
   private void store(Catalog changed) {

@@ -182,6 +182,13 @@ final class Settings {
     local = changed;
   }
 
+  /// Ends a SET TRANSACTION READ ONLY, which lasts only as long as the savepoint before it.
+  void allowWrites() {
+    if (isOn(Setting.TRANSACTION_READ_ONLY)) {
+      local = with(local, Setting.TRANSACTION_READ_ONLY.label, "off");
+    }
+  }
+
   /// Applies the SET clauses of a function, and returns the action that ends them. As in
   /// PostgreSQL, a plain SET within the function outlasts it.
   Runnable override(List<SettingClause> assignments) {

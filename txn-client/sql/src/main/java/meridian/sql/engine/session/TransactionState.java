@@ -50,6 +50,9 @@ final class TransactionState {
   /// commit with the definitions.
   final NavigableMap<Long, Long> counters = new TreeMap<>();
 
+  /// The numbers of the tables that it has created or truncated, oldest first.
+  final List<Long> freshTables = new ArrayList<>();
+
   /// Undoes each creation or restart of a sequence, oldest first. Values that were drawn stay used.
   private final List<Runnable> restartUndos = new ArrayList<>();
 
@@ -76,11 +79,13 @@ final class TransactionState {
     Temporaries keptTemporary = temporary.copy();
     NewLabels keptLabels = newLabels;
     int restarts = restartUndos.size();
+    int fresh = freshTables.size();
     Runnable restoreChecks = deferred.savepoint();
     return () -> {
       catalog = kept;
       temporary.restore(keptTemporary);
       newLabels = keptLabels;
+      freshTables.subList(fresh, freshTables.size()).clear();
       while (restartUndos.size() > restarts) {
         restartUndos.removeLast().run();
       }

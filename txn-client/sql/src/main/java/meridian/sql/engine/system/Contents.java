@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Temporary;
@@ -30,6 +31,7 @@ final class Contents {
   private final Map<String, List<Row>> tables = new HashMap<>();
   private final Map<Key, Printable> texts = new HashMap<>();
   private final Map<Integer, Function<Boolean, List<String>>> indexKeys = new HashMap<>();
+  private final Map<Integer, IntFunction<Optional<String>>> parameterDefaults = new HashMap<>();
   private final Map<String, Supplier<String>> prettyTexts = new HashMap<>();
 
   /// By table and column, the rows that have each value. It is built when it is first searched, and
@@ -97,6 +99,14 @@ final class Contents {
     return Optional.ofNullable(indexKeys.get(index)).map(keys -> keys.apply(isPretty));
   }
 
+  void defineDefaults(int routine, IntFunction<Optional<String>> byPosition) {
+    parameterDefaults.put(routine, byPosition);
+  }
+
+  Optional<String> parameterDefault(int routine, int position) {
+    return Optional.ofNullable(parameterDefaults.get(routine)).flatMap(all -> all.apply(position));
+  }
+
   void definePretty(String explicit, Supplier<String> pretty) {
     prettyTexts.put(explicit, pretty);
   }
@@ -146,7 +156,12 @@ final class Contents {
     for (String property : List.of("len", "byval", "align", "storage", "collation")) {
       row.set("att" + property, type.get("typ" + property));
     }
+    column.collateClause().ifPresent(name -> row.set("attcollation", collation(name)));
     return row;
+  }
+
+  int collation(String name) {
+    return only("pg_collation", "collname", name).oid();
   }
 
   /// @param family the prefix of its input and output functions, by which drivers recognize a kind

@@ -205,6 +205,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
             "typsend")) {
       type.set(property, base.get(property));
     }
+    field.collateClause().ifPresent(name -> type.set("typcollation", rows.collation(name)));
     addDependency(field.type(), type);
     arrayType(type);
     domain

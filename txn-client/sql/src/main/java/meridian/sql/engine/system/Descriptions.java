@@ -123,6 +123,11 @@ final class Descriptions implements SystemObjects {
   }
 
   @Override
+  public Optional<String> parameterDefault(int routine, int position) {
+    return contents().parameterDefault(routine, position);
+  }
+
+  @Override
   public Optional<String> indexKey(int index, int key, boolean isPretty) {
     return contents()
         .keys(index, isPretty)

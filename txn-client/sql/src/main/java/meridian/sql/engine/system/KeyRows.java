@@ -26,6 +26,8 @@ import meridian.sql.engine.schema.GroupedViews;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.engine.tree.Derivation;
+import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
@@ -112,11 +114,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .findFirst()
         .map(this::key)
         .orElseGet(
-            () ->
-                new Key(
-                    text,
-                    0,
-                    new Field(KeyTexts.calledFunction(text).orElse("expr"), typeOf(term))));
+            () -> new Key(text, 0, fieldOf(KeyTexts.calledFunction(text).orElse("expr"), term)));
   }
 
   private String expression(String stored, Row owner) {
@@ -124,16 +122,17 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
   }
 
   /// A table whose expressions cannot be bound is still listed, so that it can be repaired.
-  private Type<?> typeOf(IndexExpressions.Term term) {
+  private Field fieldOf(String name, IndexExpressions.Term term) {
     try {
       RecordType row = (RecordType) definitions.catalog().type(table);
-      return definitions
-          .catalog()
-          .storedBinder()
-          .expression(StatementParser.expression(term.sql()), List.of(row))
-          .type();
+      Scalar key =
+          definitions
+              .catalog()
+              .storedBinder()
+              .expression(StatementParser.expression(term.sql()), List.of(row));
+      return new Field(name, key.type()).collated(Derivation.of(key).collation());
     } catch (SqlError invalid) {
-      return UNKNOWN;
+      return new Field(name, UNKNOWN);
     }
   }
 
@@ -161,10 +160,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
       Row attribute = attributes.get(i);
       shown
           .collation(i)
-          .ifPresent(
-              collation ->
-                  attribute.set(
-                      "attcollation", rows().only("pg_collation", "collname", collation).oid()));
+          .ifPresent(collation -> attribute.set("attcollation", rows().collation(collation)));
     }
     List<Key> included = shown.included().stream().map(table::columnAt).map(this::key).toList();
     included.forEach(key -> rows().attribute(own, key.field()));

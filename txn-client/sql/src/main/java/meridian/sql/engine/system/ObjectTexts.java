@@ -14,9 +14,11 @@ import meridian.sql.engine.deparse.Deparser;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Domains;
 import meridian.sql.engine.schema.NeutralContext;
+import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.RecordType;
@@ -24,6 +26,7 @@ import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
 /// Prints views, functions, triggers and types, for the system catalogs and for dumps.
@@ -57,6 +60,24 @@ public record ObjectTexts(BoundCatalog catalog) {
             ? Optional.empty()
             : new Deparser(catalog).expression(stored, rows, style == Style.PRETTY);
     return text.orElseGet(() -> catalog.printer().expression(stored));
+  }
+
+  /// Prints the default of a parameter, which is stored without the casts of its literals.
+  String parameterDefault(String sql, String typeText) {
+    Type<?> type = catalog.typeOfText(typeText);
+    Optional<Field> target =
+        Optional.of(new Field("argument of DEFAULT", type))
+            .filter(_ -> type.category() != Category.PSEUDO);
+    try {
+      String stored =
+          new Normalizer(catalog, NeutralContext.INSTANCE)
+              .expression(sql, List.of(), target)
+              .stored();
+      String text = expression(stored, List::of, Style.EXPLICIT);
+      return text.equals("NULL") && target.isPresent() ? "NULL::" + shownType(typeText) : text;
+    } catch (SqlError unbound) {
+      return sql;
+    }
   }
 
   /// A sequence's type is not stored, but its bounds show it.

@@ -94,6 +94,18 @@ record RoutineRows(DefinitionRows definitions) {
       row.set("pronargdefaults", source.defaults().size())
           .set("proargdefaults", String.join(", ", source.defaults()));
     }
+    rows.defineDefaults(
+        row.oid(),
+        position ->
+            position < 1 || position > all.size()
+                ? Optional.empty()
+                : all.get(position - 1)
+                    .initial()
+                    .map(
+                        sql ->
+                            definitions
+                                .texts()
+                                .parameterDefault(sql, all.get(position - 1).type())));
     if (source.isVariadic() && bound.parameters().getLast() instanceof ArrayType array) {
       row.set("provariadic", array.element().oid());
     }

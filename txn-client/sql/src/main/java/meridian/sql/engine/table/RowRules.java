@@ -71,9 +71,7 @@ public final class RowRules {
     List<Field> fields = table.rowType().fields().orElseThrow();
     List<Field> both = Relation.concat(fields, fields);
     return compiler(
-        IntStream.range(0, both.size())
-            .mapToObj(i -> new Scalar.Column(i, both.get(i).type(), both.get(i).modifier()))
-            .toList());
+        IntStream.range(0, both.size()).mapToObj(i -> new Scalar.Column(i, both.get(i))).toList());
   }
 
   private void compile(IndexDefinition index, ScalarCompiler row) {

@@ -10,6 +10,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.types.Collation;
+import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -47,10 +49,45 @@ public sealed interface Scalar {
   }
 
   /// A column of the operator's input, or else of the current row of an enclosing query.
-  record Column(int id, Type<?> type, int modifier) implements Scalar {}
+  record Column(int id, Type<?> type, int modifier, Collation collation) implements Scalar {
+    public Column(int id, Type<?> type, int modifier) {
+      this(id, type, modifier, Collation.of(type));
+    }
+
+    public Column(int id, Field field) {
+      this(id, field.type(), field.modifier(), field.collation());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Column that
+          && id == that.id
+          && type.equals(that.type)
+          && modifier == that.modifier;
+    }
+
+    @Override
+    public int hashCode() {
+      return id;
+    }
+  }
 
   /// A parameter of the statement, numbered from 1.
-  record Parameter(int number, Type<?> type) implements Scalar {}
+  record Parameter(int number, Type<?> type, Collation collation) implements Scalar {
+    public Parameter(int number, Type<?> type) {
+      this(number, type, Collation.of(type));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Parameter that && number == that.number && type.equals(that.type);
+    }
+
+    @Override
+    public int hashCode() {
+      return number;
+    }
+  }
 
   /// A function, an operator, a cast or one of the [Forms].
   record Call(Overload function, List<Scalar> arguments, Type<?> type, int modifier)
@@ -99,7 +136,30 @@ public sealed interface Scalar {
   record Coalesce(List<Scalar> operands, Type<?> type, int modifier) implements Scalar {}
 
   /// A value that the nearest enclosing [Let], [EachElement] or [AnyElement] supplies to its body.
-  record Local(int index, Type<?> type, int modifier) implements Scalar {}
+  record Local(int index, Type<?> type, int modifier, Collation collation) implements Scalar {
+    public Local(int index, Type<?> type, int modifier) {
+      this(index, type, modifier, Collation.of(type));
+    }
+
+    public Local(int index, Scalar value) {
+      this(index, value.type(), value.modifier(), Derivation.of(value).collation());
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Local that
+          && index == that.index
+          && type.equals(that.type)
+          && modifier == that.modifier
+          && collation == that.collation;
+    }
+
+    // The hash code of an enum would differ between runs.
+    @Override
+    public int hashCode() {
+      return index;
+    }
+  }
 
   /// Evaluates some values once, for a body that can use each of them several times.
   record Let(List<Scalar> values, Scalar body) implements Scalar {

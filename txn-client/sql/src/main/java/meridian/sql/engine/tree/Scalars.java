@@ -2,7 +2,6 @@ package meridian.sql.engine.tree;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.IntegerType.INT4;
-import static meridian.sql.engine.types.TextType.NAME;
 
 import java.util.BitSet;
 import java.util.List;
@@ -17,6 +16,7 @@ import meridian.sql.engine.tree.Scalar.Logical;
 import meridian.sql.engine.tree.Scalar.Subquery;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.Type;
 
 /// Builds and inspects expressions.
@@ -131,7 +131,7 @@ public final class Scalars {
   /// Replaces columns, except in the rows of subqueries.
   public static Scalar replace(Scalar scalar, Map<Column, Scalar> values) {
     return scalar instanceof Column column
-        ? values.getOrDefault(column, column)
+        ? collatedLike(column, values.getOrDefault(column, column))
         : scalar.map(part -> replace(part, values));
   }
 
@@ -147,17 +147,14 @@ public final class Scalars {
     return elementType(scalar).category() == Category.STRING;
   }
 
-  /// A text inherits the collation of the texts from which it is computed.
-  public static boolean hasCollationC(Scalar scalar) {
-    if (!isCollatable(scalar)) {
-      return false;
-    }
-    boolean inherits =
-        scalar instanceof Scalar.Call
-            && scalar.operands().stream().anyMatch(one -> one.type().category() == Category.STRING);
-    return (elementType(scalar).equals(NAME) && !inherits)
-        || (scalar instanceof Scalar.Call call && call.is(Forms.COLLATE_C))
-        || scalar.operands().stream().anyMatch(Scalars::hasCollationC);
+  /// Gives a value the collation of another, which it replaces.
+  public static Scalar collatedLike(Scalar original, Scalar value) {
+    Collation wanted = Derivation.of(original).collation();
+    return wanted == Derivation.of(value).collation() ? value : collated(value, wanted);
+  }
+
+  public static Scalar collated(Scalar text, Collation collation) {
+    return new Call(Forms.collate(collation), List.of(text), text.type(), text.modifier());
   }
 
   private static Type<?> elementType(Scalar scalar) {

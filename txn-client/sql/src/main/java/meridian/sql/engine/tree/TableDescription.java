@@ -97,7 +97,6 @@ public record TableDescription(
 
   /// Returns the expression that reads a column of a row.
   public Scalar.Column reference(int position) {
-    Field field = columns.get(position).field();
-    return new Scalar.Column(position, field.type(), field.modifier());
+    return new Scalar.Column(position, columns.get(position).field());
   }
 }

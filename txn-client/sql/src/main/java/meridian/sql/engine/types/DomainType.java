@@ -22,6 +22,7 @@ public final class DomainType<T> extends Type<T> {
 
   private final Type<T> parent;
   private final int modifier;
+  private final Collation collation;
   private final boolean isNotNull;
   private final List<Check> checks;
 
@@ -32,12 +33,14 @@ public final class DomainType<T> extends Type<T> {
       String name,
       Type<T> parent,
       int modifier,
+      Collation collation,
       boolean isNotNull,
       List<Check> checks) {
     super(
         new Identity(oid, arrayOid, name, Identifiers.quoteIdent(name), parent.category(), false));
     this.parent = parent;
     this.modifier = parent instanceof DomainType<?> domain ? domain.modifier : modifier;
+    this.collation = collation;
     this.isNotNull = isNotNull;
     this.checks = List.copyOf(checks);
   }
@@ -50,6 +53,10 @@ public final class DomainType<T> extends Type<T> {
   @Override
   public boolean hasOrderedKeys() {
     return parent.hasOrderedKeys();
+  }
+
+  public Collation collation() {
+    return collation;
   }
 
   public boolean hasConstraints() {

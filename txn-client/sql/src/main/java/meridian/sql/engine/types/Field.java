@@ -1,12 +1,14 @@
 package meridian.sql.engine.types;
 
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A field of a record, or a column of a table or a result.
 ///
+/// @param collation does not count for equality, because a value fits a field of any collation
 /// @param origin only informs clients, so fields that differ in nothing else are equal
-public record Field(String name, Type<?> type, int modifier, Origin origin) {
+public record Field(String name, Type<?> type, int modifier, Collation collation, Origin origin) {
   /// The column of a table or a view that a column of a result shows unchanged.
   ///
   /// @param relation its oid
@@ -16,7 +18,25 @@ public record Field(String name, Type<?> type, int modifier, Origin origin) {
   }
 
   public Field(String name, Type<?> type, int modifier) {
-    this(name, type, modifier, Origin.NONE);
+    this(name, type, modifier, Collation.of(type), Origin.NONE);
+  }
+
+  public Field named(String other) {
+    return new Field(other, type, modifier, collation, Origin.NONE);
+  }
+
+  public Field collated(Collation other) {
+    return new Field(name, type, modifier, other, origin);
+  }
+
+  /// Returns this field under the collation of a COLLATE clause, if there is one.
+  public Field collated(Optional<String> clause) {
+    return clause.map(Collation::named).map(this::collated).orElse(this);
+  }
+
+  /// Returns the name for the COLLATE clause that its declaration needs.
+  public Optional<String> collateClause() {
+    return collation.clauseFor(type);
   }
 
   public Field(String name, Type<?> type) {

@@ -87,6 +87,9 @@ public interface SystemObjects {
   /// Returns a key of an index, counted from 1.
   Optional<String> indexKey(int index, int key, boolean isPretty);
 
+  /// Returns the default of a parameter of a routine, counted from 1.
+  Optional<String> parameterDefault(int routine, int position);
+
   /// Returns the pretty text of a `pg_node_tree` in the catalogs.
   String pretty(String expression);
 

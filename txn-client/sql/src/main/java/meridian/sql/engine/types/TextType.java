@@ -9,7 +9,7 @@ import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SqlError;
 
-/// The character types. All have the collation C, which orders by code point.
+/// The character types. Every [Collation] orders them by code point.
 ///
 /// Keys are in the order of UTF-16 code units instead. The two orders differ only where a character
 /// from U+E000 to U+FFFF meets one above U+FFFF.

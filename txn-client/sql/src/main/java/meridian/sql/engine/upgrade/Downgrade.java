@@ -230,6 +230,7 @@ final class Downgrade {
             was ->
                 was.place() == column.place()
                     && was.type().equals(column.type())
+                    && was.declared().collation().equals(column.declared().collation())
                     && was.declared().userType().isPresent()
                         == column.declared().userType().isPresent());
   }
@@ -237,6 +238,7 @@ final class Downgrade {
   /// Release 0.5.0 expects a copy of a domain's default in each of its columns.
   private boolean isUnderstood(ColumnDefinition column) {
     return TYPE.matcher(column.type()).matches()
+        && column.declared().collation().isEmpty()
         && hasFormerValue(column)
         && column
             .declared()

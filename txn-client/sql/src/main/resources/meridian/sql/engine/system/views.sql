@@ -70,6 +70,9 @@ information_schema.columns
     _pg_numeric_precision(t.oid, coalesce(d.typtypmod, atttypmod)) numeric_precision, _pg_numeric_scale(t.oid, coalesce(d.typtypmod, atttypmod)) numeric_scale,
     _pg_numeric_precision_radix(t.oid, coalesce(d.typtypmod, atttypmod)) numeric_precision_radix,
     _pg_datetime_precision(t.oid, coalesce(d.typtypmod, atttypmod)) datetime_precision,
+    case when attcollation not in (0, 100) then current_database() end collation_catalog,
+    case when attcollation not in (0, 100) then 'pg_catalog' end collation_schema,
+    case attcollation when 950 then 'C' when 951 then 'POSIX' when 962 then 'ucs_basic' end collation_name,
     case when d.oid is not null then current_database() end domain_catalog, dn.nspname domain_schema, d.typname domain_name,
     current_database() udt_catalog, tn.nspname udt_schema, t.typname udt_name, 'NO' is_self_referencing,
     case attidentity when '' then 'NO' else 'YES' end is_identity,
@@ -90,6 +93,9 @@ information_schema.columns
 information_schema.domains
   select current_database() domain_catalog, n.nspname domain_schema, d.typname domain_name,
     case tn.oid when 11 then format_type(t.oid, null) else 'USER-DEFINED' end data_type,
+    case when d.typcollation not in (0, 100) then current_database() end collation_catalog,
+    case when d.typcollation not in (0, 100) then 'pg_catalog' end collation_schema,
+    case d.typcollation when 950 then 'C' when 951 then 'POSIX' when 962 then 'ucs_basic' end collation_name,
     _pg_char_max_length(t.oid, d.typtypmod) character_maximum_length,
     _pg_char_octet_length(t.oid, d.typtypmod) character_octet_length,
     _pg_numeric_precision(t.oid, d.typtypmod) numeric_precision, _pg_numeric_scale(t.oid, d.typtypmod) numeric_scale,
@@ -246,7 +252,8 @@ information_schema.parameters
     'NO' is_result, 'NO' as_locator, nullif(proargnames[a.position], '') parameter_name,
     case t.typcategory when 'A' then 'ARRAY' else case tn.oid when 11 then format_type(t.oid, null) else 'USER-DEFINED' end end
       data_type,
-    current_database() udt_catalog, tn.nspname udt_schema, t.typname udt_name, a.position dtd_identifier
+    current_database() udt_catalog, tn.nspname udt_schema, t.typname udt_name, a.position dtd_identifier,
+    pg_get_function_arg_default(p.oid, a.position::int) parameter_default
   from pg_proc p join pg_namespace n on n.oid = pronamespace
     cross join unnest(coalesce(proallargtypes, proargtypes::oid[])) with ordinality a (type, position)
     join pg_type t on t.oid = a.type join pg_namespace tn on tn.oid = t.typnamespace

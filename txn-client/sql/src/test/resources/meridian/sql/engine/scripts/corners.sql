@@ -87,3 +87,22 @@ SELECT "timestamp"('2025-03-08 02:30'::timestamp(0))
 SELECT '"\u\u000000"'::jsonb
 SELECT '[1 "a\n\u0000"]'::jsonb
 SELECT CASE i::int2 WHEN NULL THEN 1 ELSE nullif(i + 1, 2) END FROM (SELECT 70000 AS i OFFSET 0) t
+CREATE VIEW guarded WITH (security_barrier = 100) AS SELECT 1
+CREATE VIEW guarded WITH (security_barrier = yes, security_invoker) AS SELECT 1
+CREATE TABLE tuned (a int) WITH (autovacuum_enabled = 'sometimes')
+CREATE UNLOGGED TABLE IF NOT EXISTS pg_temp.fast (a int)
+BEGIN
+SAVEPOINT s
+SET TRANSACTION READ ONLY
+SAVEPOINT later
+RELEASE later
+SHOW transaction_read_only
+RELEASE s
+SHOW transaction_read_only
+INSERT INTO log (what) VALUES ('writable again')
+ROLLBACK
+CREATE PROCEDURE one(OUT n int) LANGUAGE sql AS 'SELECT 1'
+CALL one(1 / 0)
+CREATE TABLE top (a int CHECK (a > 0)) PARTITION BY LIST (a)
+CREATE TABLE middle (a int)
+ALTER TABLE top ATTACH PARTITION middle FOR VALUES FROM (1) TO (2)

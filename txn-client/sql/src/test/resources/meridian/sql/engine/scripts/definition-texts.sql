@@ -43,3 +43,24 @@ ALTER TABLE u RENAME TO w
 SELECT pg_get_viewdef('v10'::regclass), pg_get_viewdef('v3'::regclass)
 CREATE VIEW v12 AS SELECT 'a' = ANY ((SELECT tags FROM t)::text[]) AS found
 SELECT pg_get_viewdef(ev_class), pg_get_ruledef(oid), pg_get_ruledef(oid, true) FROM pg_rewrite WHERE ev_class = 'v12'::regclass
+CREATE TABLE ja (k int, a int, more int)
+CREATE TABLE jb (k bigint, b int)
+CREATE TABLE jc (k int, c int)
+CREATE VIEW j1 AS SELECT j.k, j.b FROM (ja NATURAL JOIN jb) j
+CREATE VIEW j2 AS SELECT p, q, b FROM (ja JOIN jb USING (k)) j (p, q)
+CREATE VIEW j3 AS SELECT k, a FROM ja FULL JOIN jc USING (k) WHERE k > 0
+CREATE VIEW j4 AS SELECT a, other.k FROM ja FULL JOIN jc USING (k), jb other
+CREATE VIEW j5 AS SELECT * FROM (SELECT 1, 2, 3, 4, 5, 6) s (a, b, c, d, e, f) UNION ALL SELECT * FROM jb FULL JOIN jc USING (k), jb x FULL JOIN jc y USING (k)
+CREATE VIEW j6 AS SELECT k, c FROM (ja JOIN jb USING (k)) j LEFT JOIN jc USING (k)
+CREATE VIEW j7 AS SELECT w, z FROM (jb CROSS JOIN jc) j (w, x, y, z)
+CREATE VIEW j8 AS SELECT k, (SELECT max(k) FROM jb) FROM ja LEFT JOIN jb USING (k) JOIN jc USING (k)
+CREATE VIEW j9 AS SELECT o.m FROM ((jb JOIN jc USING (k)) i (l) JOIN ja ON a = l) o (m)
+SELECT relname, pg_get_viewdef(oid), pg_get_viewdef(oid, true) FROM pg_class WHERE relname ~ '^j[0-9]$'
+ALTER TABLE jb ADD z int, ADD a int, ADD w int
+ALTER TABLE jb DROP z
+SELECT relname, pg_get_viewdef(oid), pg_get_viewdef(oid, true) FROM pg_class WHERE relname ~ '^j[0-9]$'
+ALTER TABLE jc RENAME k TO key
+ALTER TABLE jc ADD k int
+SELECT relname, pg_get_viewdef(oid), pg_get_viewdef(oid, true) FROM pg_class WHERE relname ~ '^j[0-9]$'
+CREATE FUNCTION padded(a int, OUT r int, b int DEFAULT 1, c text DEFAULT 'x', d date DEFAULT NULL) LANGUAGE sql AS 'SELECT a'
+SELECT parameter_name, parameter_default FROM information_schema.parameters WHERE specific_name LIKE 'padded%'

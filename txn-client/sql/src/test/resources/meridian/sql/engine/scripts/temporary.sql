@@ -116,3 +116,7 @@ CREATE TEMP SEQUENCE own_numbers
 BEGIN READ ONLY
 SELECT nextval('own_numbers'), setval('own_numbers', 7)
 COMMIT
+CREATE TEMP TABLE sliced (a int) PARTITION BY RANGE (a)
+CREATE INDEX sliced_a ON sliced (a)
+DROP INDEX CONCURRENTLY sliced_a
+SELECT count(*) FROM pg_class WHERE relname = 'sliced_a'

@@ -33,3 +33,5 @@ CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NEW;
 CREATE TRIGGER touch BEFORE INSERT OR UPDATE ON orders FOR EACH ROW WHEN (new.lines > 2) EXECUTE FUNCTION touch('a');
 COMMENT ON TABLE orders IS 'what was ordered';
 COMMENT ON COLUMN orders.price IS 'in euros';
+CREATE TABLE collated (c text COLLATE "C", d varchar(5) COLLATE "POSIX");
+CREATE INDEX ON collated (upper(c), d);
