@@ -23,7 +23,7 @@ public final class WatchCodec {
     out.message(4, poll.after(), WatchCodec::cursor);
     out.fixed(5, poll.cluster());
     out.number(6, poll.waitMicros());
-    poll.until().ifPresent(until -> ModelCodec.ts(out, 7, until));
+    poll.until().ifPresent(until -> out.fixedAlways(7, until.packed()));
   }
 
   static Poll poll(WireReader in) throws BadMessage {
@@ -88,7 +88,7 @@ public final class WatchCodec {
     change.value().ifPresent(value -> out.bytesAlways(3, value.unsafeBytes()));
     change.oldValue().ifPresent(value -> out.bytesAlways(4, value.unsafeBytes()));
     LifetimeCodec.lifetime(out, 5, change.lifetime());
-    change.oldTimestamp().ifPresent(old -> ModelCodec.ts(out, 6, old));
+    change.oldTimestamp().ifPresent(old -> out.fixedAlways(6, old.packed()));
   }
 
   private static Change change(WireReader in) throws BadMessage {
@@ -102,7 +102,7 @@ public final class WatchCodec {
   }
 
   private static Optional<Timestamp> timestamp(WireReader in, int field) throws BadMessage {
-    return Optional.of(ModelCodec.ts(in, field)).filter(Timestamp.ZERO::isBefore);
+    return in.has(field) ? Optional.of(ModelCodec.ts(in, field)) : Optional.empty();
   }
 
   private static Optional<Value> value(WireReader in, int field) throws BadMessage {
