@@ -13,9 +13,11 @@ import dev.meridian.etcd.RequestOp;
 import dev.meridian.etcd.ResponseOp;
 import dev.meridian.etcd.TxnRequest;
 import dev.meridian.etcd.TxnResponse;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import meridian.client.Database;
 import meridian.client.ReadTransaction;
 import meridian.client.Revisions;
 import meridian.client.Transaction;
@@ -35,6 +37,9 @@ import meridian.txn.CallbackResult;
 public final class KeyValueService {
   /// The most keys that a request may name and still run without a thread.
   private static final int NON_BLOCKING_KEYS_MAX = 16;
+
+  /// A list can have hundreds of megabytes. Kubernetes waits for one as long as this.
+  private static final Duration LIST_TIMEOUT = Duration.ofMinutes(1);
 
   private final RemainingCounts counts = new RemainingCounts();
   private final Rights rights = new Rights();
@@ -128,7 +133,9 @@ public final class KeyValueService {
 
   private ResponseOp run(RequestOp request, Call call, HeldRows held) {
     Footprint footprint = check(request);
-    Revisions revisions = call.database().revisions();
+    boolean isList = !request.getRequestRange().getRangeEnd().isEmpty();
+    Database database = isList ? call.database().withTimeout(LIST_TIMEOUT) : call.database();
+    Revisions revisions = database.revisions();
     if (request.getRequestRange().getRevision() > 0) {
       AtRevision<RangeReader> past = readAt(request.getRequestRange(), revisions, held);
       RangeResponse.Builder response = past.value().response(past.revision());
