@@ -316,7 +316,7 @@ public final class Session {
                 done));
   }
 
-  /// Sends a request of etcd's API, which servers of earlier releases could not decode.
+  /// Sends a request of etcd's API, which servers before cluster version 6 could not decode.
   public <T extends ClientMessage.Reply> void askForEtcd(
       LongFunction<ClientMessage.OfDirectory> request,
       Class<T> replyType,
