@@ -132,7 +132,6 @@ class LongAbsenceTest extends MembershipSchedules {
     federation.put(5, "new", "a");
   }
 
-  /// Only real peer ports show that a newcomer must connect to the member that it replaces.
   @Test
   void aDepartingMemberLearnsFromANewcomerThatItsShardHasHalted() {
     haltWithPeerPorts();
@@ -141,6 +140,8 @@ class LongAbsenceTest extends MembershipSchedules {
     assertServes(5);
   }
 
+  /// Only real peer ports show that a newcomer must connect to the member that it replaces. That
+  /// takes two replacements, since a member does not count its own key as retired.
   @Test
   void aShardResumesAfterTwoReplacementsBesideASilentMember() {
     haltWithPeerPorts();

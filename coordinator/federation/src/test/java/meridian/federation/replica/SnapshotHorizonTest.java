@@ -46,8 +46,12 @@ class SnapshotHorizonTest {
     pass(20, true);
     site.restart();
     assertKept();
+    net.run(500);
     pass(2, false);
     net.skip(12_000); // Two renewals are lost, and the third is slow.
+    // A busy shard would collect now, since it keeps no recent states (rule D16).
+    site.replica.snapshotHorizon().advance(Long.MAX_VALUE, net.now());
+    assertKept();
     pass(6, true);
     assertKept();
   }

@@ -560,6 +560,11 @@ class StateTransferTest {
       countFor(100);
       skipWhileReading(400_000, pieces.getFirst());
     }
+    // After a long pause, a replica collects nothing until its readers can renew (rule D19).
+    for (int i = 0; i < 18; i++) {
+      countFor(100);
+      skipWhileReading(9_500, pieces.getFirst());
+    }
     assertTrue(net.replica(1, S1).state().watermark().isAfter(first.begin()));
     pieces.forEach(piece -> assertTrue(isServed(piece), piece.query().toString()));
     net.skip(5_000); // Flushes the last collection, so that the restart does not replay it.
