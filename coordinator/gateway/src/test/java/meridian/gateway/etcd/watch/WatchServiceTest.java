@@ -113,6 +113,7 @@ class WatchServiceTest {
 
   @Test
   void anEventIsPublishedBeforeItIsSent() {
+    writer.get("another"); // A gateway's first request raises the mark too.
     try (var stream = watch(key("unpublished"));
         Database db = Meridian.connect(etcd.server().uri())) {
       // The next timestamp after this one is that of a revision.
