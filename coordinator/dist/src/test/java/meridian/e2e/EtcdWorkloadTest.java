@@ -3,6 +3,9 @@ package meridian.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.lang.module.ModuleDescriptor.Version;
+import meridian.bench.peer.EtcdExecutable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -24,6 +27,10 @@ class EtcdWorkloadTest {
 
   @Test
   void findsNothingInEtcd(@TempDir Path folder) throws Exception {
+    String version = EtcdExecutable.in(Programs.find("etcd")).orElseThrow().version();
+    assumeTrue(
+        Version.parse(version).compareTo(Version.parse("3.5.13")) >= 0,
+        "etcd " + version + " has faults in its progress notifications: install 3.5.13 or later");
     try (var etcd = new EtcdProcess(folder)) {
       HostPort address = HostPort.parse(etcd.url().replace("http://", ""));
       var findings = new Findings();

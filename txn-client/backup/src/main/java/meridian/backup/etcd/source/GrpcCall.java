@@ -8,6 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientResponse;
+import io.vertx.grpc.common.MessageSizeOverflowException;
 import io.vertx.grpc.common.ServiceName;
 import java.time.Duration;
 import java.util.Optional;
@@ -81,11 +82,7 @@ final class GrpcCall<T> implements AutoCloseable {
           arrived.add(() -> parse(bytes));
         });
     response.invalidMessageHandler(
-        _ ->
-            fail(
-                new CallException(
-                    CallException.Kind.TOO_LARGE,
-                    "a response exceeds " + MESSAGE_BYTES_MAX + " bytes")));
+this::fail);
     response.exceptionHandler(this::fail);
     response.errorHandler(error -> fail(new CallException("the call was reset: " + error)));
     response.endHandler(
@@ -109,7 +106,15 @@ final class GrpcCall<T> implements AutoCloseable {
   void fail(Throwable why) {
     arrived.add(
         () -> {
-          throw why instanceof CallException known ? known : new CallException(describe(why));
+          throw switch (why) {
+            case CallException known -> known;
+            // Vert.x passes this to the request's handler of exceptions.
+            case MessageSizeOverflowException _ ->
+                new CallException(
+                    CallException.Kind.TOO_LARGE,
+                    "a response exceeds " + MESSAGE_BYTES_MAX + " bytes");
+            default -> new CallException(describe(why));
+          };
         });
   }
 
