@@ -2,15 +2,15 @@ package meridian.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.lang.module.ModuleDescriptor.Version;
-import meridian.bench.peer.EtcdExecutable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import meridian.bench.peer.EtcdExecutable;
 import meridian.harness.etcd.EtcdSession;
 import meridian.harness.etcd.EtcdWorkload;
 import meridian.harness.workload.Findings;

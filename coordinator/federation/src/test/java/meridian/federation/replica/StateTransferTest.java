@@ -249,6 +249,24 @@ class StateTransferTest {
     assertEquals(Optional.empty(), net.replica(1, S1).state().versions().asOf(A, before));
   }
 
+  /// Versions would also be kept for readers (rule D19), but outcomes only for recent states.
+  @Test
+  void peersForgetNoOutcomeThatARecentStateHas() {
+    FederatedReplica peer = net.replica(1, S1);
+    List<TxnRecord> kept = outcomes(peer);
+    assertFalse(kept.isEmpty());
+    for (int i = 0; i < 200 && !peer.state().watermark().isAfter(first.begin()); i++) {
+      net.skip(10_000);
+    }
+    net.skip(10_000);
+    assertTrue(peer.state().watermark().isAfter(first.begin()));
+    assertEquals(kept, outcomes(peer));
+    for (int i = 0; i < 6; i++) {
+      net.skip(10_000);
+    }
+    assertEquals(List.of(), outcomes(peer));
+  }
+
   @Test
   void aRecentStateInUseOutlastsItsBlocks() {
     Manifest stored = new Manifest(site.replica.state().tables(), site.replica.validatorState());

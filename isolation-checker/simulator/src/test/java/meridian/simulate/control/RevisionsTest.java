@@ -317,6 +317,8 @@ class RevisionsTest {
           return db.withReservedKeys().delete(EtcdSpace.MARK);
         });
     assertInstanceOf(RetriableException.class, failure(first, db -> put(db, A)));
+    // A serializable read has no round that would notice the import.
+    assertInstanceOf(RetriableException.class, failure(second, db -> db.revisions().recent()));
     second.call(operator, db -> db.withReservedKeys().delete(EtcdSpace.CLOSED));
     put(first, A);
   }

@@ -81,8 +81,7 @@ final class GrpcCall<T> implements AutoCloseable {
           byte[] bytes = message.payload().getBytes();
           arrived.add(() -> parse(bytes));
         });
-    response.invalidMessageHandler(
-this::fail);
+    response.invalidMessageHandler(this::fail);
     response.exceptionHandler(this::fail);
     response.errorHandler(error -> fail(new CallException("the call was reset: " + error)));
     response.endHandler(
