@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.sql.Local;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Counts the bytes that a session's thread allocates to execute a prepared statement. The counts
 /// are upper bounds, since tests run without the optimizing compiler's escape analysis.
 @Tag("slow")
+@Isolated
 class PreparedCostTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final int EXECUTIONS = 200;
@@ -40,6 +43,33 @@ class PreparedCostTest {
       long more = bytesPerExecution(client, "padded", padded) - plain;
       assertTrue(more < 500, more + " bytes");
     }
+  }
+
+  @Test
+  void aStatementWithATimeoutStartsNoTimerOfItsOwn() throws Exception {
+    try (var gateway =
+            new TestGateway(new CallerConnectionPool((_, _) -> new Local(1_000).database()));
+        WireClient client = WireClient.login(gateway)) {
+      client.ask("select 1");
+      long before = schedulerWaits();
+      for (int i = 0; i < EXECUTIONS; i++) {
+        client.ask("select 1");
+      }
+      long waits = schedulerWaits() - before;
+      assertTrue(waits < EXECUTIONS / 10, waits + " waits");
+    }
+  }
+
+  /// Counts how often the thread that runs the timers has gone to sleep.
+  private static long schedulerWaits() {
+    return Stream.of(THREADS.getThreadInfo(THREADS.getAllThreadIds()))
+        .filter(
+            thread ->
+                thread != null
+                    && thread.getThreadName().equals("ForkJoinPool.commonPool-delayScheduler"))
+        .findAny()
+        .orElseThrow()
+        .getWaitedCount();
   }
 
   private long bytesPerExecution(WireClient client, String name, String sql) throws Exception {

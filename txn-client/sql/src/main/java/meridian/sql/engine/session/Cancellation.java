@@ -1,9 +1,6 @@
 package meridian.sql.engine.session;
 
 import java.time.Duration;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import meridian.client.MeridianException;
 import meridian.model.ErrorReason;
@@ -19,11 +16,10 @@ final class Cancellation {
 
   private volatile @Nullable Supplier<SqlError> cause;
 
-  /// Identifies the running statement, so that a late timer does not cancel the next one.
-  private @Nullable Object statement;
+  private final Alarm alarm = new Alarm(this, this::onAlarm);
+  private boolean isRunning;
 
   private Duration timeout = Duration.ZERO;
-  private @Nullable ScheduledFuture<?> timer;
 
   /// The thread that is within [#during].
   private @Nullable Thread worker;
@@ -35,19 +31,24 @@ final class Cancellation {
   ///
   /// @param limit zero for none
   synchronized boolean begin(Duration limit) {
-    if (statement != null) {
+    if (isRunning) {
       return false;
     }
-    statement = new Object();
+    isRunning = true;
     timeout = limit;
     restartTimeout();
     return true;
   }
 
   synchronized void end() {
-    stopTimer();
-    statement = null;
+    alarm.clear();
+    isRunning = false;
     cause = null;
+  }
+
+  synchronized void close() {
+    end();
+    alarm.close();
   }
 
   /// Goes on with the next statement of a script.
@@ -59,16 +60,15 @@ final class Cancellation {
 
   /// Gives the running statement its full time again.
   synchronized void restartTimeout() {
-    Object running = statement;
-    if (running != null && cause == null && !timeout.isZero()) {
-      schedule(timeout, () -> timeOut(running));
+    if (isRunning && cause == null && !timeout.isZero()) {
+      alarm.set(timeout);
     }
   }
 
   /// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
   synchronized void resume() {
     cause = null;
-    stopTimer();
+    alarm.clear();
     forbidInterrupts();
     restartTimeout();
   }
@@ -128,51 +128,38 @@ final class Cancellation {
   }
 
   synchronized void cancel(Supplier<SqlError> why) {
-    Object running = statement;
-    if (running != null && cause == null) {
+    if (isRunning && cause == null) {
       cause = why;
       if (isInterruptible) {
         interrupt();
       }
-      schedule(GRACE, () -> abandon(running));
+      alarm.set(GRACE);
     }
   }
 
-  private synchronized void timeOut(Object target) {
-    long millis = timeout.toMillis();
-    if (target.equals(statement)) {
-      cancel(
-          () ->
-              SqlState.QUERY_CANCELED.error(
-                  "canceling statement due to statement timeout (statement_timeout is %d ms): raise it, or set it to 0 for none",
-                  millis));
+  /// Cancels the statement at its timeout, and from then on ends its waits again and again.
+  private void onAlarm() {
+    if (cause == null) {
+      timeOut();
+    } else {
+      interrupt();
+      alarm.set(GRACE);
     }
+  }
+
+  private void timeOut() {
+    long millis = timeout.toMillis();
+    cancel(
+        () ->
+            SqlState.QUERY_CANCELED.error(
+                "canceling statement due to statement timeout (statement_timeout is %d ms): raise it, or set it to 0 for none",
+                millis));
   }
 
   /// The transaction has the statement's deadline, and may abort just before the timer fires.
   private synchronized void noticeDeadline() {
-    if (statement != null && timer != null && timer.getDelay(TimeUnit.NANOSECONDS) <= 0) {
-      timeOut(statement);
-    }
-  }
-
-  /// Ends any wait of a canceled statement, again and again.
-  private synchronized void abandon(Object target) {
-    if (target.equals(statement)) {
-      interrupt();
-      schedule(GRACE, () -> abandon(target));
-    }
-  }
-
-  private void schedule(Duration delay, Runnable action) {
-    stopTimer();
-    timer = ForkJoinPool.commonPool().schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  private void stopTimer() {
-    if (timer != null) {
-      timer.cancel(false);
-      timer = null;
+    if (alarm.isDue()) {
+      timeOut();
     }
   }
 

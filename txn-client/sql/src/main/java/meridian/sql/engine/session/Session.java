@@ -387,6 +387,7 @@ public final class Session implements AutoCloseable {
     try {
       transactions.rollback();
     } finally {
+      environment.cancellation.close();
       environment.close();
     }
   }
