@@ -26,6 +26,7 @@ import meridian.model.Value;
 import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.program.Syntax;
+import meridian.txn.Attempt;
 import meridian.txn.CausalContext;
 import meridian.txn.ClientMessage;
 import meridian.txn.Entry;
@@ -402,12 +403,15 @@ public final class Database implements AutoCloseable {
   }
 
   /// Checks that everything a transaction of this connection has read is still current, without
-  /// ending it. This takes as long as a commit.
+  /// ending it. This takes at most as long as a commit.
   ///
   /// @throws RetriableException if a read is outdated, or no answer arrives in time
   public void validateReads(ReadTransaction of) {
     if (of.growth().isStaged()) {
       of.growth().validateStaged();
+      return;
+    }
+    if (areKeysUnchanged(of.attempt())) {
       return;
     }
     new Runner(driver, memory, within(options.timeout()).atMost(1), Optional.empty())
@@ -417,6 +421,22 @@ public final class Database implements AutoCloseable {
               driver.runInSession(session -> check.attempt().adoptReads(of.attempt()));
               return true;
             });
+  }
+
+  /// Whether an attempt has read only a few keys, and a strict read finds the same versions. Within
+  /// one shard, that read writes no log entry (rule S5).
+  private boolean areKeysUnchanged(Attempt of) {
+    List<Key> keys = driver.query(_ -> of.fewKeysRead());
+    return !keys.isEmpty()
+        && new Runner(
+                driver, memory, readingOptions(ReadOptions.STRICT).atMost(1), Optional.empty())
+            .start()
+            .run(
+                check -> {
+                  var _ = check.getAll(keys);
+                  return driver.query(_ -> of.agreesWith(check.attempt()));
+                })
+            .value();
   }
 
   /// Resolves an unknown transaction outcome. The result is again unknown if the outcome cannot be

@@ -31,6 +31,8 @@ import meridian.model.Write;
 /// [AttemptAbortedException] if the attempt cannot continue. Callers need exclusive access to the
 /// session. Operations throw [InvalidRequest] once the attempt has ended.
 public final class Attempt {
+  private static final int FEW_KEYS_MAX = 16;
+
   private final TxnRetryLoop run;
   private Reading.Mode mode;
 
@@ -507,6 +509,25 @@ public final class Attempt {
       reads++;
       learn(TxnReadSet.withoutRows(read));
     }
+  }
+
+  /// Returns the keys that it has read from the cluster, or none unless they are few, and all that
+  /// its commit would validate.
+  public List<Key> fewKeysRead() {
+    if (isOnLearner || buffer.coverage().size() > FEW_KEYS_MAX) {
+      return List.of();
+    }
+    List<KeyRange> ranges = Loops.map(buffer.reads(), read -> read.observed().range());
+    return ranges.size() == buffer.coverage().size()
+            && !Loops.any(
+                ranges, range -> !range.isPoint() || buffer.coverage().at(range.start()).isEmpty())
+        ? Loops.map(ranges, KeyRange::start)
+        : List.of();
+  }
+
+  /// Whether another attempt has found the same versions, wherever both have read.
+  public boolean agreesWith(Attempt other) {
+    return !Loops.any(other.buffer.coverage().pages(KeyRange.ALL), buffer.coverage()::differsFrom);
   }
 
   /// Makes the commit fail with an error.

@@ -241,8 +241,11 @@ class SessionTest {
     first.each(changes);
     assertEquals("2 read, 1 commit", store.requests());
 
+    store.resetRequests();
     first.each("BEGIN", "UPDATE t SET v = v WHERE id = 1");
     assertEquals("0", first.rows("SELECT v FROM t WHERE id = 3"));
+    assertEquals("3 read, 0 commit", store.requests()); // A strict read has confirmed both rows.
+
     second.each("UPDATE t SET v = 1 WHERE id > 2");
     assertEquals("40001", first.state("SELECT v FROM t WHERE id = 4"));
   }
