@@ -121,8 +121,7 @@ final class Block {
         // PostgreSQL, this snapshot does not move for a lock.
         open = store.begin(LIFETIME, ReadOptions.current(SqlKeyLayout::wholeTablespace));
       } else {
-        // A validation would have to reach the leaders, which may be in another region.
-        readsLatest = prefersLatest && !environment.kv.hasLeftRegion();
+        readsLatest = prefersLatest;
         open = readsLatest ? store.beginUnconfirmed(LIFETIME) : store.begin(LIFETIME);
       }
       if (!beganReadOnly) {

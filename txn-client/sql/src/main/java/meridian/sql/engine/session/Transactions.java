@@ -44,7 +44,7 @@ final class Transactions {
   /// An implicit block that has only changed settings, while its last statement runs without it.
   private Optional<Block> bypassed = Optional.empty();
 
-  private final BlockHistory history = new BlockHistory();
+  private final BlockHistory history;
 
   private Optional<TransactionState> idle = Optional.empty();
 
@@ -52,6 +52,7 @@ final class Transactions {
     this.environment = environment;
     this.autocommit = new Autocommit(environment);
     this.cursors = environment.cursors;
+    this.history = new BlockHistory(environment.roundTrips.counter()::total);
   }
 
   Optional<Block> block() {
