@@ -70,7 +70,7 @@ abstract class ComparisonCommand extends SuiteCommand {
     require(rounds > 0 && time.isPositive(), "--rounds and --seconds must be positive");
     require(!warmUp.isNegative(), "--warm-up must not be negative");
     Path data = dataOption.directory();
-    ClusterSize size = validated(() -> new ClusterSize(PROCESSES, shards, keyPrefix()));
+    ClusterSize size = size();
     Measurements measurements = prepare(data);
     try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
       var results = new AlternatingComparison(warmUp, time, rounds, progress, resultsOption.open());
@@ -87,6 +87,10 @@ abstract class ComparisonCommand extends SuiteCommand {
     } catch (IllegalStateException failure) {
       return fail(failure, ExitCode.UNAVAILABLE);
     }
+  }
+
+  final ClusterSize size() {
+    return validated(() -> new ClusterSize(PROCESSES, shards, keyPrefix()));
   }
 
   /// Parses the `--peer` of a suite that compares only with etcd.

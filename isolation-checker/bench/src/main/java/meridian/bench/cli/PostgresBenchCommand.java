@@ -4,6 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import meridian.bench.BenchmarkException;
+import meridian.bench.ClusterVariant;
+import meridian.bench.cluster.ServerProcesses;
+import meridian.bench.peer.PeerStore;
 import meridian.bench.peer.PostgresCluster;
 import meridian.bench.suite.GatewayBench;
 import picocli.CommandLine.Command;
@@ -39,14 +42,37 @@ final class PostgresBenchCommand extends ComparisonCommand {
       description = "Concurrent clients (default: 1,32)")
   private List<Integer> clients = List.of();
 
+  @Option(
+      names = "--peer",
+      paramLabel = "DIR",
+      description = "Also measure the gateway and the JDBC driver of the Meridian release in DIR")
+  private Optional<String> peer = Optional.empty();
+
   @Override
   Measurements prepare(Path data) throws BenchmarkException {
     require(scale >= 1 && scale <= SCALE_MAX, "--scale must be 1 to " + SCALE_MAX);
     require(
         clients.stream().allMatch(count -> count >= 1 && count <= CLIENTS_MAX),
         "--clients must be 1 to " + CLIENTS_MAX);
+    Optional<PeerStore> store = validated(() -> peer.map(PeerStore::named));
+    require(
+        store.stream().allMatch(PeerStore.Release.class::isInstance),
+        "--peer must be the directory of a Meridian release");
     Path programs = PostgresCluster.programs(postgresBin);
-    return (servers, results, progress) ->
-        new GatewayBench(servers, programs, scale, results, progress).run(clients, data);
+    return (servers, results, progress) -> {
+      var bench = new GatewayBench(servers, programs, scale, results, progress);
+      if (!(store.orElse(null) instanceof PeerStore.Release release)) {
+        bench.run(clients, data, Optional.empty());
+        return;
+      }
+      progress.startPhase("starting a cluster of " + release.name());
+      release.prepare(data);
+      // Its libraries stay open, since the driver's threads may load classes while they end.
+      ClassLoader libraries = release.libraries();
+      try (var others =
+          ServerProcesses.start(release.command(), size(), ClusterVariant.DEFAULT, data)) {
+        bench.run(clients, data, Optional.of(new GatewayBench.Peer(others, libraries)));
+      }
+    };
   }
 }

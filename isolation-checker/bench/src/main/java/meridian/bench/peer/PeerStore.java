@@ -1,6 +1,9 @@
 package meridian.bench.peer;
 
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -136,6 +139,23 @@ public sealed interface PeerStore {
       } finally {
         Files.deleteIfExists(log);
       }
+    }
+
+    /// Loads the release's jars apart from this one's. A source checkout has them once it is
+    /// [prepared][#prepare].
+    public URLClassLoader libraries() throws IOException {
+      Path built = folder.resolve("target/launcher/current");
+      Path directory =
+          Files.exists(built)
+              ? built.resolveSibling(Files.readString(built).strip())
+              : folder.resolve("lib");
+      List<URL> jars = new ArrayList<>();
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
+        for (Path jar : files) {
+          jars.add(jar.toUri().toURL());
+        }
+      }
+      return new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
     public List<String> command(String... arguments) {

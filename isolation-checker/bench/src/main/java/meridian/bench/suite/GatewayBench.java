@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,7 +29,7 @@ import meridian.launch.ChildProcess;
 import meridian.net.FreePorts;
 import meridian.server.GatewaySupervisor;
 
-/// Compares a gateway with the JDBC driver, PostgreSQL and the Java client.
+/// Compares a gateway with the JDBC driver, PostgreSQL, the Java client and another release.
 ///
 /// @param programs the directory of PostgreSQL's programs
 /// @param scale pgbench's scale factor
@@ -41,43 +44,89 @@ public record GatewayBench(
   private static final int IDLE_CONNECTIONS = 100;
   private static final Pattern TPS = Pattern.compile("tps = ([0-9.]+)");
 
+  /// A cluster of another release, and the libraries with its JDBC driver.
+  public record Peer(ServerProcesses servers, ClassLoader libraries) {}
+
+  private record Gateway(ChildProcess process, String address, int httpPort) {}
+
   /// @param clients the numbers of pgbench clients to measure
   /// @param data the parent of PostgreSQL's directory
-  public void run(List<Integer> clients, Path data)
+  public void run(List<Integer> clients, Path data, Optional<Peer> peer)
       throws BenchmarkException, IOException, InterruptedException {
-    progress.startPhase("starting a gateway");
-    List<Integer> ports = FreePorts.take(2);
-    ChildProcess gateway =
-        servers.startClient(
-            GatewaySupervisor.READY,
-            "gateway",
-            "--postgres=127.0.0.1:" + ports.getFirst(),
-            "--http=127.0.0.1:" + ports.getLast());
-    String address = "host=127.0.0.1 user=bench dbname=meridian port=" + ports.getFirst();
-    compareGrpc(ports.getLast());
+    Gateway gateway = startGateway(servers);
+    compareGrpc(gateway.httpPort());
     try (var postgres = new PostgresCluster(programs, data)) {
       progress.startPhase("starting PostgreSQL");
       postgres.start();
       load("postgres", postgres.address(), "dtgvp");
-      load("gateway", address, "dtpg");
+      load("gateway", gateway.address(), "dtpg");
+      Map<String, Client> sides = new LinkedHashMap<>();
+      sides.put("gateway", overSocket(gateway.address()));
+      sides.put("jdbc", overJdbc(servers, getClass().getClassLoader()));
+      sides.put("postgres", overSocket(postgres.address()));
+      if (peer.isPresent()) {
+        String address = startGateway(peer.get().servers()).address();
+        load("peerGateway", address, "dtpg");
+        sides.put("peerGateway", overSocket(address));
+        sides.put("peerJdbc", overJdbc(peer.get().servers(), peer.get().libraries()));
+      }
       for (Script script : List.of(Script.SELECT, Script.TPCB)) {
-        String name =
-            script == Script.TPCB ? "tpcb" : "select"; // pgbench accepts a prefix of a script name.
         for (int count : clients) {
-          results.compare(
-              name + count,
-              List.of(
-                  new Side("gateway", time -> perSecond(address, name, count, time)),
-                  new Side(
-                      "jdbc",
-                      time ->
-                          JdbcPgbench.perSecond(
-                              servers.endpoints().getFirst(), scale, script, count, time)),
-                  new Side("postgres", time -> perSecond(postgres.address(), name, count, time))));
+          compare(script, count, sides);
         }
       }
     }
-    idleMemory(gateway, address);
+    idleMemory(gateway.process(), gateway.address());
+  }
+
+  private Gateway startGateway(ServerProcesses cluster)
+      throws BenchmarkException, IOException, InterruptedException {
+    progress.startPhase("starting a gateway");
+    List<Integer> ports = FreePorts.take(2);
+    ChildProcess process =
+        cluster.startClient(
+            GatewaySupervisor.READY,
+            "gateway",
+            "--postgres=127.0.0.1:" + ports.getFirst(),
+            "--http=127.0.0.1:" + ports.getLast());
+    return new Gateway(
+        process,
+        "host=127.0.0.1 user=bench dbname=meridian port=" + ports.getFirst(),
+        ports.getLast());
+  }
+
+  /// Measures the transactions per second through one interface.
+  private interface Client {
+    double perSecond(Script script, int clients, Duration time)
+        throws BenchmarkException, IOException, InterruptedException;
+  }
+
+  private Client overSocket(String address) {
+    return (script, clients, time) -> perSecond(address, script.title(), clients, time);
+  }
+
+  private Client overJdbc(ServerProcesses cluster, ClassLoader libraries) {
+    var connector = JdbcPgbench.Connector.of(libraries, cluster.endpoints().getFirst());
+    return (script, clients, time) ->
+        JdbcPgbench.perSecond(connector, scale, script, clients, time);
+  }
+
+  private void compare(Script script, int clients, Map<String, Client> sides)
+      throws BenchmarkException, IOException, InterruptedException {
+    String name = script.title() + clients;
+    results.compare(
+        name,
+        sides.entrySet().stream()
+            .map(
+                side ->
+                    new Side(
+                        side.getKey(), time -> side.getValue().perSecond(script, clients, time)))
+            .toList());
+    Double own = results.figures().get(name + ".jdbc");
+    Double peers = results.figures().get(name + ".peerJdbc");
+    if (own != null && peers != null) {
+      results.put(name + ".jdbc.ratioTo.peerJdbc", own / peers);
+    }
   }
 
   private void compareGrpc(int port) throws BenchmarkException, IOException, InterruptedException {

@@ -1,15 +1,18 @@
 package meridian.bench.suite;
 
 import java.sql.Connection;
-import java.sql.DriverManager;
+import java.sql.Driver;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Queue;
+import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,7 +22,37 @@ import meridian.bench.BenchmarkException;
 final class JdbcPgbench implements AutoCloseable {
   enum Script {
     TPCB,
-    SELECT
+    SELECT;
+
+    /// A prefix of its name in pgbench, which accepts that.
+    String title() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  interface Connector {
+    Connection connect() throws SQLException;
+
+    /// Connects with the driver among some libraries, which may be those of another release.
+    static Connector of(ClassLoader libraries, String endpoint) {
+      Driver driver =
+          ServiceLoader.load(Driver.class, libraries).stream()
+              .filter(one -> one.type().getName().startsWith("meridian.jdbc."))
+              .findFirst()
+              .orElseThrow(() -> new IllegalStateException("the release has no JDBC driver"))
+              .get();
+      return () -> {
+        // The driver's libraries find their services through this loader.
+        Thread thread = Thread.currentThread();
+        ClassLoader own = thread.getContextClassLoader();
+        thread.setContextClassLoader(libraries);
+        try {
+          return driver.connect("jdbc:meridian://" + endpoint, new Properties());
+        } finally {
+          thread.setContextClassLoader(own);
+        }
+      };
+    }
   }
 
   private static final int ACCOUNTS_PER_BRANCH = 100_000;
@@ -32,18 +65,18 @@ final class JdbcPgbench implements AutoCloseable {
   private final int scale;
   private final Map<String, PreparedStatement> statements = new LinkedHashMap<>();
 
-  private JdbcPgbench(String endpoint, int scale) throws SQLException {
-    this.connection = DriverManager.getConnection("jdbc:meridian://" + endpoint);
+  private JdbcPgbench(Connector connector, int scale) throws SQLException {
+    this.connection = connector.connect();
     this.scale = scale;
   }
 
   /// Returns transactions per second, excluding the time to connect.
-  static double perSecond(String endpoint, int scale, Script script, int clients, Duration time)
+  static double perSecond(Connector connector, int scale, Script script, int clients, Duration time)
       throws BenchmarkException, InterruptedException {
     List<JdbcPgbench> all = new ArrayList<>();
     try {
       while (all.size() < clients) {
-        all.add(new JdbcPgbench(endpoint, scale));
+        all.add(new JdbcPgbench(connector, scale));
       }
       Queue<JdbcPgbench> unassigned = new ConcurrentLinkedQueue<>(all);
       var committed = new AtomicLong();
