@@ -88,6 +88,85 @@ class BatchReadsTest extends Cases {
     isIntact("t");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "insert into keyless values (?)",
+        "insert into parted values (?, 0)",
+        "insert into child(parent) select id from t where id = ? + 1",
+        "insert into keyless values (name_length(? + 1))",
+        "update t set n = 1 where substr(name, 2)::int = ?",
+        "with gone as (delete from t where id = ? + 1 returning id) insert into keyless select id from gone",
+        "insert into audited values (?)"
+      })
+  void soDoChangesWhoseReadsOnlyARehearsalShows(String sql) throws SQLException {
+    createAudit();
+    run(
+        "create table child(id serial primary key, parent int references t)",
+        "create table parted(id int primary key, n int) partition by range (id)",
+        "create table low partition of parted for values from (0) to (200)",
+        "create table high partition of parted for values from (200) to (400)",
+        "create function name_length(int) returns int language sql as 'select length(name) from t where id = $1'",
+        "select from t, child, keyless, parted, audited, counted, named");
+    local.resetRequests();
+    assertEquals(
+        400, IntStream.of(insertAll(sql, 400, i -> i)).filter(count -> count == 1).count());
+    assertRequestsBelow(45);
+    isIntact("t");
+  }
+
+  @Test
+  void aRehearsalLeavesNoTrace() throws SQLException {
+    createAudit();
+    try (var insert = c.prepareStatement("insert into audited values (?) on conflict do nothing")) {
+      run("insert into audited values (7), (8)");
+      for (int i = 0; i < 20; i++) {
+        insert.setInt(1, i);
+        insert.addBatch();
+      }
+      assertEquals(18, IntStream.of(insert.executeBatch()).sum());
+    }
+    gives("20 20 20", "select count(*), max(id), count(distinct n) from counted");
+    gives("20 21", "select currval('counted_id_seq'), nextval('counted_id_seq')");
+    gives(
+        "20 20 20",
+        "select (select count(*) from named), (select count(*) from keyless), sum(n) from t");
+  }
+
+  @Test
+  void aRehearsalNeitherLoopsForEverNorMovesASequence() throws SQLException {
+    run(
+        "insert into t(id, n) select i, 0 from generate_series(0, 9) i",
+        "create sequence s",
+        """
+ create function slow(wanted int) returns bigint language plpgsql as $$ begin
+   while not exists (select from t where id = wanted) loop end loop;
+   perform nextval('s');
+   return setval('s', currval('s') + 9);
+ end $$""");
+    insertAll("insert into t(id, n) values ($1 + 100, slow($1))", 10, i -> i);
+    gives("10 100 550", "select min(n), max(n), sum(n) from t where id >= 100");
+  }
+
+  /// Creates a table whose trigger changes a row, and inserts rows with three kinds of new keys.
+  private void createAudit() throws SQLException {
+    run(
+        "insert into t(name, n) select 'n' || i, 0 from generate_series(0, 399) i",
+        "create table audited(id int primary key)",
+        "create table counted(id serial primary key, n int)",
+        "create table named(id uuid primary key default gen_random_uuid())",
+        "create table keyless(n int)",
+        """
+ create function audit() returns trigger language plpgsql as $$ begin
+   update t set n = n + 1 where id = new.id + 1;
+   insert into counted(n) values (new.id);
+   insert into named default values;
+   insert into keyless values (new.id);
+   return null;
+ end $$""",
+        "create trigger audit after insert on audited for each row execute function audit()");
+  }
+
   @Test
   void eachEntryHasItsOwnCountAndRowsAndSeesTheEarlierOnes() throws SQLException {
     run("insert into t(n) values (0), (0)");
@@ -121,6 +200,10 @@ class BatchReadsTest extends Cases {
   }
 
   private void assertFewRequests() {
+    assertRequestsBelow(25);
+  }
+
+  private void assertRequestsBelow(int limit) {
     String requests = local.requests();
 
     assertTrue(
@@ -129,7 +212,7 @@ class BatchReadsTest extends Cases {
                 .results()
                 .mapToInt(number -> Integer.parseInt(number.group()))
                 .sum()
-            < 25,
+            < limit,
         requests);
   }
 

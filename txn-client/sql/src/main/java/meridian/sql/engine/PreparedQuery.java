@@ -5,7 +5,6 @@ import static meridian.sql.engine.types.TextType.TEXT;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.sql.catalog.Extent;
 import meridian.sql.engine.bind.Binder;
@@ -21,8 +20,8 @@ import meridian.sql.engine.exec.RowCounts;
 import meridian.sql.engine.explain.PlanText;
 import meridian.sql.engine.plan.Estimates;
 import meridian.sql.engine.plan.Planner;
+import meridian.sql.engine.table.Cost;
 import meridian.sql.engine.table.KeyValueTable;
-import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
@@ -54,6 +53,7 @@ public final class PreparedQuery {
   private final boolean callsVolatileRoutine;
   private final boolean showsOnlyExistence;
   private final boolean isPaced;
+  private final boolean allowsSeries;
   private final Series.Foresight foresight;
   private final long largestTable;
   private final double expectedKeys;
@@ -97,6 +97,7 @@ public final class PreparedQuery {
                 .allMatch(scan -> scan.access().index().equals(scan.table().indexes().getFirst()));
     var order = new RowOrder(plan, planned, context);
     this.isPaced = callsVolatileRoutine || order.isObservable();
+    this.allowsSeries = order.allowsSeries();
     this.foresight = callsVolatileRoutine ? Series.Foresight.NONE : order.foresight();
     this.operator = new CommandOperator(plan, isPaced, new Compiler());
     this.showsOnlyExistence =
@@ -222,7 +223,7 @@ public final class PreparedQuery {
 
   /// Whether several executions take fewer round trips if they [run together][#executeEach].
   public boolean gainsFromSeries() {
-    return explain.isEmpty() && foresight != Series.Foresight.NONE;
+    return explain.isEmpty() && allowsSeries;
   }
 
   private boolean runs() {
@@ -259,15 +260,11 @@ public final class PreparedQuery {
 
   /// Runs a change for each list of parameters, as its results are asked for. The rows of a result
   /// must be read before the next.
-  ///
-  /// @param contexts gives `context` the storage of another command
+
   public Iterator<StatementResult> executeEach(
-      List<List<@Nullable Object>> parameters,
-      StorageContext context,
-      Function<Storage, StorageContext> contexts,
-      Memory memory) {
+      List<List<@Nullable Object>> parameters, Series.Host context, Memory memory) {
     useDefinitions(context);
-    Series series = operator.series(parameters, context, contexts, memory);
+    Series series = operator.series(parameters, context, memory);
     var _ =
         guarded(
             () -> {
@@ -328,7 +325,10 @@ public final class PreparedQuery {
 
   private StatementResult explained(
       Statement.Explain how, List<@Nullable Object> parameters, Context context, Memory memory) {
-    Optional<RowCounts> counts = how.analyzes() ? Optional.of(new RowCounts()) : Optional.empty();
+    Optional<RowCounts> counts =
+        how.analyzes()
+            ? Optional.of(new RowCounts(() -> usage(context, memory)))
+            : Optional.empty();
     counts.ifPresent(
         all ->
             new CommandOperator(plan, isPaced, new Compiler(all))
@@ -341,6 +341,11 @@ public final class PreparedQuery {
         result(),
         Batches.of(lines.stream().<@Nullable Object[]>map(line -> new Object[] {line}).iterator()),
         0);
+  }
+
+  private static RowCounts.Usage usage(Context context, Memory memory) {
+    Cost cost = context instanceof StorageContext stored ? stored.storage().cost() : new Cost();
+    return new RowCounts.Usage(cost.rounds(), cost.keys(), memory.spilledBytes());
   }
 
   /// Depending on the thread, the stack can end before the binder's limit of depth is reached.

@@ -32,6 +32,22 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
             && changes.stream().anyMatch(change -> usesSequencesLater(change, true)));
   }
 
+  /// Whether several executions may be one statement of the store, which can start again. The order
+  /// of explicit locks matters to the application, and so does that of a function's other effects.
+  boolean allowsSeries() {
+    return plan.main() instanceof Command.Write(_, var input)
+        && input.isEmpty()
+        && !dependencies.locksRows
+        && dependencies.volatiles.stream()
+            .allMatch(
+                name ->
+                    Dependencies.DRAWS.contains(name)
+                        || name.equals("currval")
+                        || name.equals("lastval")
+                        || dependencies.routines.stream()
+                            .anyMatch(routine -> routine.name().equals(name)));
+  }
+
   /// Returns how the rows of several executions can be known before the first.
   Series.Foresight foresight() {
     if (!(plan.main() instanceof Command.Write(var change, var input))

@@ -3,9 +3,17 @@ package meridian.sql.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import meridian.sql.Local;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.session.Portal;
+import meridian.sql.engine.session.Quota;
+import meridian.sql.engine.session.Session;
+import meridian.sql.engine.session.StatementMemory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,12 +61,48 @@ class ExplainTest {
                 ->  Index Scan using by_name on city (actual rows=1 loops=1)
                       Index Cond: (city.name = 'c3')
                       Filter: (city.name = 'c3')
+                      Used: requests=2 keys=2
                 ->  Index Scan using by_city on street (actual rows=3 loops=1)
                       Index Cond: (street.city = city.id)
+                      Used: requests=2 keys=6
         """,
         plan.substring(0, plan.indexOf("--")));
     assertTrue(plan.contains("-- 1 run(s), 4 request(s) for 8 keys, 1 attempt(s)"), plan);
     assertTrue(plan.endsWith("-- wide-area round trips: 0"), plan);
+  }
+
+  @Test
+  void analyzeSeparatesTheReadsOfConstraints() {
+    String plan =
+        plan(", analyze", "insert into street select id + 100, id from city where id <= 2");
+    assertTrue(
+        plan.contains("Used: requests=1 keys=2\n  Constraints and Triggers: requests=1 keys=2\n"),
+        plan);
+  }
+
+  @Test
+  void analyzeShowsWhichOperatorHasSpilled() {
+    var options =
+        new Session.Options(
+            DatabaseId.DEFAULT,
+            "",
+            "test",
+            0,
+            InstantSource.system(),
+            Thread::sleep,
+            () -> new Memory(1 << 16, StatementMemory.files()),
+            Quota.UNLIMITED,
+            _ -> {});
+    var lines = new ArrayList<String>();
+    try (var session = new Session(local.database(), options);
+        Portal portal =
+            session.execute(
+                "explain (analyze, costs off) select * from city a, street b, street c order by c.name, b.name")) {
+      portal.result().rows().forEach(row -> lines.add((String) row[0]));
+    }
+    assertTrue(lines.get(2).matches("  Used: spilled=\\d+kB"), lines.toString());
+    assertEquals(
+        1, lines.stream().filter(line -> line.contains("spilled")).count(), lines.toString());
   }
 
   @Test

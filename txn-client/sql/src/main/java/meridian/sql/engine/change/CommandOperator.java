@@ -8,14 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
-import java.util.function.Function;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.RowBuffer;
 import meridian.sql.engine.exec.Compiler;
 import meridian.sql.engine.exec.Operator;
-import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.types.Context;
@@ -69,7 +67,15 @@ public final class CommandOperator {
       return new Output(query.orElseThrow().open(frame), 0);
     }
     inputSlot.ifPresent(slot -> frame.slots()[slot] = (Operator) _ -> input);
-    var after = new AfterEvents((StorageContext) context, memory);
+    return change(frame, Optional.empty());
+  }
+
+  /// Runs a statement that changes rows.
+  ///
+  /// @param source replaces that of the main change
+  Output change(Frame frame, Optional<Operator> source) {
+    Memory memory = frame.memory();
+    var after = new AfterEvents((StorageContext) frame.context(), memory);
     var pending = new ArrayDeque<Named>();
     named.forEach(
         (slot, change) -> {
@@ -83,20 +89,21 @@ public final class CommandOperator {
       Batches paced = isPaced ? _ -> all.next(1) : all;
       paced.forEach(rows::add);
     }
-    long count = main.map(change -> change.new Run(frame, after, rows::add).finish()).orElse(0L);
+    long count =
+        main.map(
+                change ->
+                    change.new Run(source.orElse(change::source), frame, after, rows::add).finish())
+            .orElse(0L);
     // As in PostgreSQL, the changes whose rows nothing has read follow, from the last to the first.
     pending.forEach(change -> change.run(frame).finish());
     after.fire();
     return new Output(rows.reader(), count);
   }
 
-  /// Returns the runs of a statement that is one change, with several lists of parameters.
+  /// Returns the runs of a statement that is a change, with several lists of parameters.
   public Series series(
-      List<List<@Nullable Object>> parameters,
-      StorageContext context,
-      Function<Storage, StorageContext> contexts,
-      Memory memory) {
-    return new Series(main.orElseThrow(), compiler, parameters, context, contexts, memory);
+      List<List<@Nullable Object>> parameters, Series.Host context, Memory memory) {
+    return new Series(this, main.orElseThrow(), compiler, parameters, context, memory);
   }
 
   /// A change in WITH. It starts when it is first needed, and advances as its rows are read.

@@ -1,15 +1,15 @@
 package meridian.sql.engine.change;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
-import meridian.sql.engine.eval.RowBuffer;
 import meridian.sql.engine.exec.Compiler;
 import meridian.sql.engine.exec.Operator;
+import meridian.sql.engine.table.Cost;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.syntax.SqlError;
@@ -18,7 +18,19 @@ import org.jspecify.annotations.Nullable;
 /// The runs of one change with several lists of parameters. Each is a statement of its own, which
 /// sees the changes of the earlier ones. What they will probably read is fetched beforehand, in a
 /// few rounds for all of them. A wrong guess only costs further rounds.
+///
+/// The [Foresight] covers the rows of the source and their constraints. If a run still has to ask
+/// the store, as for a trigger or a function, the remaining runs are rehearsed whole.
 public final class Series {
+  /// The context of the statement to which all runs belong.
+  public interface Host extends StorageContext {
+    /// Returns the context of another command of that statement.
+    Host with(Storage command);
+
+    /// Does some work [without requests][Storage#forRehearsal], and undoes its effects.
+    void rehearse(long stepsMax, Consumer<Host> work);
+  }
+
   /// How the rows that the runs will change are known in advance.
   public enum Foresight {
     /// They are not known.
@@ -33,39 +45,51 @@ public final class Series {
   /// Enough for a search of an index, its rows, and a join with another index.
   private static final int ROUNDS_MAX = 5;
 
+  /// How often the runs of one series are rehearsed whole. Each time finds the reads that depend on
+  /// those of the last.
+  private static final int REHEARSALS_MAX = 8;
+
+  /// The rows, batches and iterations of loops that a rehearsal allows for each run.
+  private static final int REHEARSED_STEPS_MAX = 1_000;
+
   /// A run with more rows reads ahead well enough by itself.
   private static final int REHEARSED_ROWS_MAX = 64;
 
   /// Rows beyond this size are not kept in advance.
   private static final long BYTES_MAX = 32 << 20;
 
+  private final CommandOperator command;
   private final ChangeOperator change;
   private final Compiler compiler;
   private final List<List<@Nullable Object>> parameters;
-  private final StorageContext whole;
-  private final Function<Storage, StorageContext> contexts;
+  private final Host whole;
   private final Memory memory;
 
-  /// The sources of the next runs, if they have been computed early.
-  private final ArrayDeque<Operator> early = new ArrayDeque<>();
+  /// The sources of the first runs, if they have been computed early.
+  private final List<Operator> early = new ArrayList<>();
 
   private Memory ofRun;
   private long bytes;
   private int done;
+  private int rehearsals;
 
-  /// @param contexts gives `whole` another command's storage
+  /// Whether the last run has asked the store. The first does not count, since it also reads what
+  /// all runs share.
+  private boolean hasAsked;
+
   Series(
+      CommandOperator command,
       ChangeOperator change,
       Compiler compiler,
       List<List<@Nullable Object>> parameters,
-      StorageContext whole,
-      Function<Storage, StorageContext> contexts,
+      Host whole,
       Memory memory) {
+    this.command = command;
     this.change = change;
     this.compiler = compiler;
     this.parameters = parameters;
     this.whole = whole;
-    this.contexts = contexts;
+
     this.memory = memory;
     this.ofRun = memory.nested();
   }
@@ -80,14 +104,43 @@ public final class Series {
 
   /// Makes the next change. Its rows can be read until the next call.
   public CommandOperator.Output next() {
-    StorageContext context = contexts.apply(whole.storage().next());
-    Frame frame = newFrame(parameters.get(done++), context);
-    var after = new AfterEvents(context, ofRun);
-    var returned = new RowBuffer(ofRun.open());
-    Operator source = early.isEmpty() ? change::source : early.remove();
-    long count = change.new Run(source, frame, after, returned::add).finish();
-    after.fire();
-    return new CommandOperator.Output(returned.reader(), count);
+    if (hasAsked && parameters.size() - done > 1 && !whole.storage().isLarge()) {
+      rehearseRest();
+    }
+    Cost cost = whole.storage().cost();
+    long rounds = cost.rounds();
+    CommandOperator.Output output = run(done++, whole);
+    hasAsked = done > 1 && cost.rounds() > rounds;
+    return output;
+  }
+
+  private CommandOperator.Output run(int number, Host host) {
+    Frame frame = newFrame(parameters.get(number), host.with(host.storage().next()));
+    return command.change(
+        frame, number < early.size() ? Optional.of(early.get(number)) : Optional.empty());
+  }
+
+  private void rehearseRest() {
+    Storage storage = whole.storage();
+    while (rehearsals++ < REHEARSALS_MAX) {
+      long misses = storage.misses();
+      whole.rehearse((long) REHEARSED_STEPS_MAX * (parameters.size() - done), this::runRest);
+      if (storage.misses() == misses) {
+        return;
+      }
+      storage.readMissed();
+    }
+  }
+
+  private void runRest(Host rehearsal) {
+    for (int number = done; number < parameters.size(); number++) {
+      whole.checkCanceled();
+      try {
+        var _ = run(number, rehearsal);
+      } catch (SqlError failed) {
+        // The run itself reports the error, if it is real.
+      }
+    }
   }
 
   private Frame newFrame(List<@Nullable Object> values, StorageContext context) {
@@ -118,7 +171,7 @@ public final class Series {
 
   private List<@Nullable Object[]> rehearsedRows() {
     Storage storage = whole.storage();
-    StorageContext rehearsal = contexts.apply(storage.forRehearsal());
+    StorageContext rehearsal = whole.with(storage.forRehearsal());
     var all = new ArrayList<@Nullable Object[]>();
     List<List<@Nullable Object>> open = parameters;
     for (int round = 0; round < ROUNDS_MAX && !open.isEmpty(); round++) {

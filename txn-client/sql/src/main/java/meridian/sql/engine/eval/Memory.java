@@ -51,6 +51,7 @@ public final class Memory implements AutoCloseable {
     long borrowed;
     long reported;
     boolean hasSpilled;
+    long spilledBytes;
 
     Budget(long heldMax, long borrowedMax, Pool pool, TemporaryFiles files) {
       this.heldMax = heldMax;
@@ -141,6 +142,11 @@ public final class Memory implements AutoCloseable {
     return budget.hasSpilled;
   }
 
+  /// What the run has written to files so far.
+  public long spilledBytes() {
+    return budget.spilledBytes;
+  }
+
   /// Returns the memory for a statement that runs within this one, and shares its budgets.
   public Memory nested() {
     return new Memory(budget, root);
@@ -201,6 +207,10 @@ public final class Memory implements AutoCloseable {
     /// How many things of this size the owner may keep without accounting for them.
     long countWithinShare(long bytes) {
       return budget.borrowedMax / SHARES / bytes;
+    }
+
+    void countSpilled(int bytes) {
+      budget.spilledBytes += bytes;
     }
 
     TemporaryFiles.File newFile() {

@@ -57,6 +57,7 @@ final class Pages {
   /// Ends the last page. Only then can its rows be read.
   void flush() {
     if (size > starts[count]) {
+      memory.countSpilled(codec.size());
       file.append(codec.take());
       if (++count == starts.length) {
         starts = Arrays.copyOf(starts, 2 * count);

@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
@@ -46,6 +48,11 @@ public final class Compiler {
     return counts.isEmpty() ? run : counts.get().counted(relation, run);
   }
 
+  /// Counts a scan whose rows the servers may count instead of sending them.
+  OptionalLong summarized(Relation.Scan scan, Supplier<OptionalLong> summary) {
+    return counts.isEmpty() ? summary.get() : counts.get().summarized(scan, summary);
+  }
+
   private Operator operator(Relation relation) {
     return switch (relation) {
       case Relation.Scan scan -> new ScanOperator(this, scan);
@@ -62,10 +69,7 @@ public final class Compiler {
           Streaming.append(append.inputs().stream().map(this::compile).toList());
       case Relation.Expand expand -> new ExpandOperator(this, expand);
       case Relation.Join join -> new JoinOperator(this, join);
-      case Relation.Aggregate aggregate ->
-          counts.isEmpty()
-              ? CountOperator.of(this, aggregate)
-              : new AggregateOperator(this, aggregate);
+      case Relation.Aggregate aggregate -> CountOperator.of(this, aggregate);
       case Relation.Window window -> new WindowOperator(this, window);
       case Relation.Sort sort -> new SortOperator(this, sort);
       case Relation.IncrementalSort sort -> IncrementalSortOperator.of(this, sort);

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes `count(*)` over the ranges of an index without reading rows, where the table can do
 /// that. Otherwise it aggregates the rows as usual.
-record CountOperator(Relation.Scan scan, ScanOperator searches, int calls, Operator ordinary)
+record CountOperator(
+    Compiler compiler, Relation.Scan scan, ScanOperator searches, int calls, Operator ordinary)
     implements Operator {
   /// Returns the operator of any aggregation.
   static Operator of(Compiler compiler, Relation.Aggregate aggregate) {
@@ -23,7 +24,11 @@ record CountOperator(Relation.Scan scan, ScanOperator searches, int calls, Opera
             && !aggregate.aggregations().isEmpty()
             && aggregate.aggregations().stream().allMatch(CountOperator::countsAllRows)
         ? new CountOperator(
-            scan, new ScanOperator(compiler, scan), aggregate.aggregations().size(), ordinary)
+            compiler,
+            scan,
+            new ScanOperator(compiler, scan),
+            aggregate.aggregations().size(),
+            ordinary)
         : ordinary;
   }
 
@@ -38,7 +43,11 @@ record CountOperator(Relation.Scan scan, ScanOperator searches, int calls, Opera
     return Streaming.lazily(
         () -> {
           OptionalLong count =
-              scan.table().count(scan.access().index(), searches.ranges(frame), frame.context());
+              compiler.summarized(
+                  scan,
+                  () ->
+                      scan.table()
+                          .count(scan.access().index(), searches.ranges(frame), frame.context()));
           if (count.isEmpty()) {
             return ordinary.open(frame);
           }

@@ -45,6 +45,9 @@ final class LockOperator implements Operator {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
           "a statement with FOR UPDATE can access at most 100,000 keys and write 10 MiB: lock the rows in a statement of their own, or omit FOR UPDATE, since a large change holds all that it reads");
     }
+    if (storage.isRehearsal()) {
+      return input.open(frame);
+    }
     RowLocks locks =
         storage
             .locks()

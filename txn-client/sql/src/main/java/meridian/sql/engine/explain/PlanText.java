@@ -54,6 +54,8 @@ public final class PlanText {
       text.lines.add(STEP + "CTE");
       text.write(change, STEP + STEP + ARROW);
     }
+    // All changes of a statement share one queue of checks and triggers.
+    counts.ifPresent(all -> text.write(all.ofChanges(), STEP + "Constraints and Triggers: "));
     return text.lines;
   }
 
@@ -89,6 +91,13 @@ public final class PlanText {
             .ifPresent(removed -> lines.add(inner + "Rows Removed by Filter: " + removed));
       }
     }
+    counts.ifPresent(
+        all ->
+            write(
+                parts.stream()
+                    .map(part -> all.of(part).usage())
+                    .reduce(RowCounts.Usage.NONE, RowCounts.Usage::plus),
+                inner + "Used: "));
     if (operator instanceof Relation.Shared(_, var query) && !isKnown) {
       write(query.rows(), inner + ARROW);
     }
@@ -98,6 +107,19 @@ public final class PlanText {
     parts
         .reversed()
         .forEach(part -> part.forEach(_ -> {}, scalar -> writeSubqueries(scalar, inner)));
+  }
+
+  private void write(RowCounts.Usage usage, String start) {
+    var figures = new ArrayList<String>();
+    if (usage.requests() > 0) {
+      figures.add("requests=%s keys=%s".formatted(usage.requests(), usage.keys()));
+    }
+    if (usage.spilledBytes() > 0) {
+      figures.add("spilled=%skB".formatted(Math.ceilDiv(usage.spilledBytes(), 1024)));
+    }
+    if (!figures.isEmpty()) {
+      lines.add(start + String.join(" ", figures));
+    }
   }
 
   private void writeSubqueries(Scalar scalar, String margin) {

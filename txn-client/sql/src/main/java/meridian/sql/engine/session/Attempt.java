@@ -37,6 +37,10 @@ final class Attempt {
     return taken;
   }
 
+  boolean isRepeating() {
+    return !earlierDraws.isEmpty();
+  }
+
   List<Draw> draws() {
     return draws;
   }

@@ -26,6 +26,11 @@ final class RepeatedDraws {
     return taken;
   }
 
+  boolean isRepeating(long sequence) {
+    Queue<Long> earlier = spare.get(sequence);
+    return earlier != null && !earlier.isEmpty();
+  }
+
   /// Makes the next draws repeat those of the run that has just been undone.
   void repeat() {
     Map<Long, Queue<Long>> undone = recorded;

@@ -4,8 +4,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import meridian.client.Transaction;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
@@ -19,9 +22,11 @@ import meridian.sql.engine.Definer;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.bind.Variables;
+import meridian.sql.engine.change.Series;
 import meridian.sql.engine.define.TemporaryDefinitions;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.routine.Routine;
+import meridian.sql.engine.table.Draws;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.SqlState;
@@ -33,7 +38,7 @@ import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// The context of one run of a statement, or of a statement nested in it.
-final class Running extends Planning implements Definer.Step {
+sealed class Running extends Planning implements Definer.Step, Series.Host permits Rehearsal {
   private final Storage storage;
   private final Optional<Transaction> writer;
   private final Portal portal;
@@ -48,6 +53,10 @@ final class Running extends Planning implements Definer.Step {
     this.storage = storage;
     this.writer = writer;
     this.portal = portal;
+  }
+
+  Running(Running caller, Storage command) {
+    this(caller.environment, caller.state, command, caller.writer, caller.portal);
   }
 
   @Override
@@ -69,6 +78,23 @@ final class Running extends Planning implements Definer.Step {
   public void checkCanceled() {
     super.checkCanceled();
     portal.cost.checkBudget();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return foreseen(Draws.RANDOM, super.random());
+  }
+
+  @Override
+  public RandomGenerator secureRandom() {
+    return foreseen(Draws.SECURE_RANDOM, super.secureRandom());
+  }
+
+  private RandomGenerator foreseen(long source, RandomGenerator generator) {
+    Draws draws = storage.draws();
+    return draws.concerns(source)
+        ? () -> draws.take(source, () -> Draws.Draw.of(generator.nextLong()))
+        : generator;
   }
 
   @Override
@@ -126,9 +152,21 @@ final class Running extends Planning implements Definer.Step {
     return with(storage.nested());
   }
 
-  /// Returns the context of another command of this run.
-  Running with(Storage command) {
-    return new Running(environment, state, command, writer, portal);
+  @Override
+  public Running with(Storage command) {
+    return new Running(this, command);
+  }
+
+  @Override
+  public void rehearse(long stepsMax, Consumer<Series.Host> work) {
+    Runnable undo = savepoint();
+    Runnable dropNotices = environment.rerunPoint();
+    try {
+      work.accept(new Rehearsal(this, storage.forRehearsal(), new AtomicLong(stepsMax)));
+    } finally {
+      undo.run();
+      dropNotices.run();
+    }
   }
 
   @Override

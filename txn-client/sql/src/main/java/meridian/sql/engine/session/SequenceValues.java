@@ -15,6 +15,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.Temporary;
 import meridian.sql.coordination.SharedSequences;
+import meridian.sql.engine.table.Draws;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.SqlState;
@@ -39,14 +40,7 @@ record SequenceValues(
   @Override
   public long next(long number) {
     Definition.Sequence sequence = changeable(number, "nextval");
-    Long own = transaction.counters.computeIfPresent(number, (_, taken) -> taken + 1);
-    long taken =
-        own != null
-            ? own
-            : transaction
-                .attempt
-                .map(attempt -> attempt.draw(number, () -> reserve(sequence)))
-                .orElseGet(() -> reserve(sequence));
+    long taken = storage.isRehearsal() ? foresee(sequence) : draw(sequence);
     BigInteger value = valueAt(sequence, taken);
     if (value.bitLength() >= Long.SIZE || !isWithin(sequence, value.longValue())) {
       throw SqlState.SEQUENCE_GENERATOR_LIMIT_EXCEEDED.error(
@@ -55,6 +49,30 @@ record SequenceValues(
     }
     drawn.putLast(number, value.longValue());
     return value.longValue();
+  }
+
+  private long draw(Definition.Sequence sequence) {
+    long number = sequence.number();
+    Long own = transaction.counters.computeIfPresent(number, (_, taken) -> taken + 1);
+    return own != null
+        ? own
+        : transaction
+            .attempt
+            .map(attempt -> attempt.draw(number, () -> reserve(sequence)))
+            .orElseGet(() -> reserve(sequence));
+  }
+
+  /// Reserves the value that a later run will draw, if that comes from the store. A mere guess
+  /// could be another session's value, and reading its keys would conflict with that session.
+  private long foresee(Definition.Sequence sequence) {
+    long number = sequence.number();
+    if (Temporary.has(number)
+        || transaction.counters.containsKey(number)
+        || transaction.draws.isRepeating(number)
+        || transaction.attempt.filter(Attempt::isRepeating).isPresent()) {
+      throw Rehearsal.end();
+    }
+    return reserveNext(sequence);
   }
 
   /// Returns the value whose draw has left the counter at `taken`. It may be beyond the bounds.
@@ -68,10 +86,21 @@ record SequenceValues(
     if (Temporary.has(sequence.number())) {
       return transaction.temporary.counters.merge(sequence.number(), 1L, Long::sum);
     }
-    return transaction.draws.draw(sequence.number(), () -> reserveFresh(sequence));
+    return transaction.draws.draw(sequence.number(), () -> reserveNext(sequence));
   }
 
-  private long reserveFresh(Definition.Sequence sequence) {
+  private long reserveNext(Definition.Sequence sequence) {
+    return storage
+        .draws()
+        .take(
+            sequence.number(),
+            () -> {
+              SharedSequences.Taken taken = reserveFresh(sequence);
+              return new Draws.Draw(taken.end(), () -> taken.returner().accept(1));
+            });
+  }
+
+  private SharedSequences.Taken reserveFresh(Definition.Sequence sequence) {
     double all = ((double) sequence.most() - sequence.least()) / Math.abs((double) sequence.step());
     long blockMax = (long) Math.max(1, all / BLOCKS_MIN);
     return transaction
@@ -82,8 +111,7 @@ record SequenceValues(
             () ->
                 outside(
                     () ->
-                        SqlError.unchecked(() -> shared.take(kv, sequence.number(), 1, blockMax))))
-        .end();
+                        SqlError.unchecked(() -> shared.take(kv, sequence.number(), 1, blockMax))));
   }
 
   @Override
@@ -105,6 +133,9 @@ record SequenceValues(
 
   @Override
   public void set(long number, long value, boolean isCalled) {
+    if (storage.isRehearsal()) {
+      throw Rehearsal.end();
+    }
     Definition.Sequence sequence = changeable(number, "setval");
     if (!isWithin(sequence, value)) {
       throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error(
@@ -119,6 +150,7 @@ record SequenceValues(
           "setval to a value that sequence " + sequence.name() + " never has",
           "use ALTER SEQUENCE ... RESTART");
     }
+    storage.draws().discard(number);
     if (transaction.counters.replace(number, taken.longValue()) == null
         && transaction.temporary.counters.replace(number, taken.longValue()) == null) {
       transaction.hasActedOutside = true;

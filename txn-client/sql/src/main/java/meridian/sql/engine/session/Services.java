@@ -29,7 +29,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
 /// Serves the functions that a statement calls, in that statement's transaction.
-final class Services implements SessionServices {
+class Services implements SessionServices {
   private final Planning context;
   private final Environment environment;
   private final DatabaseId database;

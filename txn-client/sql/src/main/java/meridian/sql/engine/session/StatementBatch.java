@@ -34,6 +34,9 @@ final class StatementBatch {
   /// Present while executions have run that the client has yet to ask for.
   private @Nullable Answers pending;
 
+  /// A statement whose executions have together exceeded a limit that each may be within.
+  private @Nullable Prepared tooLarge;
+
   StatementBatch(Environment environment, Transactions transactions) {
     this.environment = environment;
     this.transactions = transactions;
@@ -91,6 +94,7 @@ final class StatementBatch {
   private boolean canJoin(Prepared statement, Sequel sequel) {
     Settings settings = environment.settings;
     if (transactions.block().isEmpty()
+        || statement.equals(tooLarge)
         || !(statement.request instanceof Request.Data(var parsed))
         || !(parsed.statement() instanceof Statement.Change)
         || parsed.asOf().isPresent()
@@ -120,6 +124,13 @@ final class StatementBatch {
           environment.awaitingLocks(
               () -> transactions.write(portal, true, false, running -> run(portal, all, running)));
     } catch (SqlError failed) {
+      if (failed.state().equals(SqlState.PROGRAM_LIMIT_EXCEEDED.code())
+          && transactions.block().orElseThrow().state.isLarge) {
+        tooLarge = portal.binding().statement();
+        portal.copiedBytes = 0;
+        clear();
+        return;
+      }
       // Only the error of one execution can wait for its turn. Any other concerns the first.
       if (pending == null
           || !failed.equals(pending.failure)
@@ -141,9 +152,8 @@ final class StatementBatch {
       kept = Optional.of(pending);
     }
     List<List<@Nullable Object>> parameters = decoded(all, plan, running);
-    Iterator<StatementResult> results =
-        plan.executeEach(parameters, running, running::with, running.memory());
     try {
+      Iterator<StatementResult> results = plan.executeEach(parameters, running, running.memory());
       while (results.hasNext()) {
         record(results.next(), kept, running);
         environment.cancellation.restartTimeout();
@@ -151,6 +161,8 @@ final class StatementBatch {
     } catch (SqlError failed) {
       kept.ifPresent(answers -> answers.failure = failed);
       throw failed;
+    } finally {
+      running.storage().draws().giveBack();
     }
     return parameters.size();
   }

@@ -76,7 +76,7 @@ final class Footprint {
           checkedRanges.add(range);
         }
       }
-      case AHEAD, REHEARSAL -> {}
+      case AHEAD -> {}
     }
   }
 

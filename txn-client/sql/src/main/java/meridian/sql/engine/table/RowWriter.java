@@ -1,6 +1,5 @@
 package meridian.sql.engine.table;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -47,8 +46,8 @@ public final class RowWriter {
   /// The number of the statement's writes at that time.
   private long freeAsOf;
 
-  /// The row numbers that were read ahead.
-  private final ArrayDeque<Value> numbers = new ArrayDeque<>();
+  /// How many row numbers were read ahead at that time.
+  private int numbersAhead;
 
   public RowWriter(KeyValueTable table, Storage storage, Context context) {
     storage.use(table);
@@ -119,6 +118,7 @@ public final class RowWriter {
       List<Proposal> proposals, Expectation expectation, List<ForeignKey.Doubt> checks) {
     free.clear();
     freeAsOf = storage.writeCount();
+    numbersAhead = 0;
     if (table.isTemporary()) {
       return;
     }
@@ -159,10 +159,11 @@ public final class RowWriter {
     @Nullable Object[] row = proposal.values().clone();
     rules.generate(row, frame);
     Optional<StoredRow> old = proposal.old();
-    Value suffix = suffix(old, row, this::newNumber);
-    if (old.isEmpty() && table.format.isNumbered()) {
-      numbers.add(suffix);
-    }
+    Value suffix =
+        suffix(
+            old,
+            row,
+            () -> encoded(storage.draws().peek(table.number(), numbersAhead++, this::newNumber)));
     var keys = new ArrayList<Key>();
     if (old.filter(one -> one.suffix().equals(suffix)).isEmpty()) {
       keys.add(rowKey(suffix));
@@ -329,7 +330,7 @@ public final class RowWriter {
 
   private Value freeNumber() {
     while (true) {
-      Value number = numbers.isEmpty() ? newNumber() : numbers.removeFirst();
+      Value number = encoded(storage.draws().take(table.number(), this::newNumber));
       if (get(rowKey(number)).isEmpty()) {
         return number;
       }
@@ -337,7 +338,7 @@ public final class RowWriter {
   }
 
   /// Row numbers ascend within a process, and those of two processes collide only very rarely.
-  private Value newNumber() {
+  private Draws.Draw newNumber() {
     Context context = frame.context();
     long millis = context.statementTime().toEpochMilli() << ROW_NUMBER_RANDOM_BITS;
     long number =
@@ -346,6 +347,10 @@ public final class RowWriter {
                 last >= millis
                     ? last + 1
                     : millis | context.secureRandom().nextInt(1 << ROW_NUMBER_RANDOM_BITS));
+    return Draws.Draw.of(number);
+  }
+
+  private static Value encoded(long number) {
     return Value.wrap(new TupleWriter().integer(number).toBytes());
   }
 

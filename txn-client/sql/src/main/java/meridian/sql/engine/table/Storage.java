@@ -44,14 +44,13 @@ public final class Storage {
     /// A referential action, or the upkeep of an index.
     CONTENTS,
     /// A read that only fills the transaction's cache, or that a write of the key will follow.
-    AHEAD,
-    /// A read that asks nothing of the store, and only notes what the cache lacks.
-    REHEARSAL
+    AHEAD
   }
 
   /// What all commands of one run of a statement share.
   ///
   /// @param home the tablespace whose copies of replicated tables it reads
+  /// @param isRehearsal whether reads ask nothing of the store, and only note what the cache lacks
   private record Run(
       Requests requests,
       Optional<Transaction> writer,
@@ -63,7 +62,26 @@ public final class Storage {
       WriteLog log,
       BooleanSupplier isUpgraded,
       Optional<Snapshot> snapshot,
-      Optional<Large> large) {}
+      Optional<Large> large,
+      Draws draws,
+      boolean isRehearsal) {
+    Run rehearsal() {
+      return new Run(
+          requests,
+          writer,
+          Optional.empty(),
+          deferred,
+          temporary,
+          home,
+          footprint,
+          log,
+          isUpgraded,
+          snapshot,
+          large,
+          draws.forRehearsal(),
+          true);
+    }
+  }
 
   /// What a run needs that may exceed its transaction's buffer. It locks no rows one by one, and
   /// keeps nothing in memory for each.
@@ -133,7 +151,9 @@ public final class Storage {
             log,
             askedOnce(kv),
             Optional.empty(),
-            large),
+            large,
+            new Draws(),
+            false),
         0,
         Purpose.QUERY);
   }
@@ -156,7 +176,9 @@ public final class Storage {
             new WriteLog(Optional.empty()),
             askedOnce(kv),
             Optional.of(snapshot),
-            Optional.empty()),
+            Optional.empty(),
+            new Draws(),
+            false),
         0,
         Purpose.QUERY);
   }
@@ -181,9 +203,23 @@ public final class Storage {
     return new Storage(run, run.log().position(), Purpose.QUERY);
   }
 
-  /// Returns a reader that finds no rows where the store would have to be asked.
+  /// Begins a command that finds no rows where the store would have to be asked, and locks none.
+  /// Its writes must be undone.
   public Storage forRehearsal() {
-    return latest(Purpose.REHEARSAL);
+    return new Storage(run.rehearsal(), run.log().position(), Purpose.QUERY);
+  }
+
+  public boolean isRehearsal() {
+    return run.isRehearsal();
+  }
+
+  public Draws draws() {
+    return run.draws();
+  }
+
+  /// What the statement has read so far.
+  public Cost cost() {
+    return run.requests().cost();
   }
 
   /// Counts the reads of rehearsals that have found nothing for that reason.
@@ -341,9 +377,7 @@ public final class Storage {
       searches.forEach(search -> run.footprint().addRead(search.range(), purpose));
     }
     List<Known> known =
-        purpose == Purpose.REHEARSAL
-            ? run.requests().peek(searches)
-            : run.requests().read(searches);
+        isRehearsal() ? run.requests().peek(searches) : run.requests().read(searches);
     var pages = new ArrayList<Page>(searches.size());
     for (Wanted search : searches) {
       pages.add(page(search, known.get(pages.size())));
@@ -354,7 +388,8 @@ public final class Storage {
   /// Lets the servers count the entries in disjoint ranges, unless reading them is as good or
   /// necessary.
   OptionalLong count(List<KeyRange> ranges) {
-    if (ranges.size() > COUNTED_RANGES_MAX
+    if (isRehearsal()
+        || ranges.size() > COUNTED_RANGES_MAX
         || ranges.stream().anyMatch(range -> range.isPoint() || Temporary.has(range.start()))) {
       return OptionalLong.empty();
     }
