@@ -52,6 +52,7 @@ import picocli.CommandLine.Spec;
       BackupBenchCommand.class,
       ChangesBenchCommand.class,
       EtcdBenchCommand.class,
+      KubernetesBenchCommand.class,
       FailoverBenchCommand.class,
       GatewayBenchCommand.class,
       LargeDataBenchCommand.class,

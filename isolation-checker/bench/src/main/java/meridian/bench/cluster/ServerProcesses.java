@@ -38,6 +38,7 @@ import meridian.model.ShardId;
 import meridian.net.FreePorts;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meters;
+import meridian.server.GatewaySupervisor;
 import meridian.server.auth.Secrets;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine;
@@ -259,6 +260,13 @@ public final class ServerProcesses implements TargetCluster {
     clients.add(child);
     child.awaitOutput(ready, Duration.ofSeconds(START_SECONDS));
     return child;
+  }
+
+  /// Starts a gateway that serves etcd's API, and returns its URL.
+  public String startEtcdGateway() throws BenchmarkException, IOException, InterruptedException {
+    String address = "127.0.0.1:" + FreePorts.takeOne();
+    var _ = startClient(GatewaySupervisor.READY, "gateway", "--etcd=" + address);
+    return "http://" + address;
   }
 
   /// Returns the `rtt` line of a node's configuration file, or an empty string.

@@ -32,6 +32,10 @@ class SuiteOptionsTest {
     assertRefused("gateway --peer ignite", "--peer must be an etcd");
     assertRefused("etcd --clients 0", "--clients must be 1 to");
     assertRefused("etcd --peer ignite", "--peer must be an etcd");
+    assertRefused("etcd --only put-one-key", "--only must be some of get, put, event");
+    assertRefused("etcd --tool /", "--tool must be the executable");
+    assertRefused("kubernetes --apiserver /", "--apiserver must be the executable");
+    assertRefused("kubernetes --apiserver / --page 0", "must be positive");
     assertRefused("--warehouses 2", "--warehouses requires");
   }
 
