@@ -1,6 +1,5 @@
 package meridian.gateway.kv;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import dev.meridian.v1.Failure;
@@ -9,7 +8,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
@@ -17,17 +15,16 @@ import java.util.TreeMap;
 import meridian.gateway.http.CallMemoryBudget;
 import meridian.gateway.http.GrpcFraming;
 
-/// The framing of gRPC and gRPC-Web. Vert.x's gRPC server buffers unfinished messages where no
-/// budget can count them, so it serves only [StandardServices].
+/// gRPC and gRPC-Web, on [GrpcFraming]. Vert.x's gRPC server serves only [StandardServices].
 enum GrpcEncoding implements Encoding {
-  NATIVE("application/grpc"),
+  NATIVE(GrpcFraming.CONTENT_TYPE),
   WEB("application/grpc-web"),
   WEB_TEXT("application/grpc-web-text");
 
   static final String STATUS_HEADERS =
       "grpc-status, grpc-message, meridian-reason, meridian-outcome-token, meridian-retry, meridian-outcome, meridian-epoch";
 
-  private static final byte MESSAGE = 0;
+  private static final int DEPTH_MAX = 100;
   private static final byte TRAILERS = (byte) 0x80;
 
   final String contentType;
@@ -42,17 +39,11 @@ enum GrpcEncoding implements Encoding {
         this == WEB_TEXT
             ? CallFailure.parsing("the body", () -> Base64.getDecoder().decode(body))
             : body;
-    int length = frame.length - GrpcFraming.PREFIX_BYTES;
-    if (length < 0 || frame[0] != MESSAGE || ByteBuffer.wrap(frame).getInt(1) != length) {
+    if (!GrpcFraming.isOneMessage(frame) || !GrpcFraming.isUncompressed(frame)) {
       throw CallFailure.invalid("expected exactly one uncompressed gRPC message");
     }
     try {
-      GrpcFraming.inspect(
-          CodedInputStream.newInstance(frame, GrpcFraming.PREFIX_BYTES, length),
-          type.getDescriptorForType(),
-          allowance,
-          GrpcEncoding::rejectUnknown);
-      return type.getParserForType().parseFrom(frame, GrpcFraming.PREFIX_BYTES, length);
+      return GrpcFraming.parse(frame, type, DEPTH_MAX, allowance, GrpcEncoding::rejectUnknown);
     } catch (IOException malformed) {
       throw CallFailure.invalid(
           "the message is not a valid %s: %s"
@@ -75,17 +66,13 @@ enum GrpcEncoding implements Encoding {
   @Override
   public void encode(Message message, OutputStream out) throws IOException {
     try (OutputStream frame = this == WEB_TEXT ? Base64.getEncoder().wrap(out) : out) {
-      frame.write(prefix(MESSAGE, message.getSerializedSize()).getBytes());
+      frame.write(GrpcFraming.prefix(GrpcFraming.UNCOMPRESSED, message.getSerializedSize()));
       message.writeTo(frame);
     }
   }
 
-  private static Buffer prefix(byte kind, int length) {
-    return Buffer.buffer(GrpcFraming.PREFIX_BYTES).appendByte(kind).appendInt(length);
-  }
-
   private Buffer trailers(byte[] lines) {
-    Buffer frame = prefix(TRAILERS, lines.length).appendBytes(lines);
+    Buffer frame = Buffer.buffer(GrpcFraming.prefix(TRAILERS, lines.length)).appendBytes(lines);
     return this == WEB_TEXT ? Buffer.buffer(Base64.getEncoder().encode(frame.getBytes())) : frame;
   }
 
@@ -99,15 +86,14 @@ enum GrpcEncoding implements Encoding {
 
   /// Ends a call whose messages have all been written.
   Future<Void> succeed(HttpServerResponse response) {
-    return end(response, Map.of("grpc-status", "0"));
+    return end(response, GrpcFraming.SUCCESS);
   }
 
   @Override
   public Future<Void> fail(HttpServerResponse response, CallFailure failure) {
     Failure details = failure.toMessage();
-    Map<String, String> status = new TreeMap<>();
-    status.put("grpc-status", String.valueOf(failure.reason().grpcStatus.code));
-    status.put("grpc-message", GrpcFraming.percentEncoded(details.getMessage()));
+    Map<String, String> status =
+        new TreeMap<>(GrpcFraming.failure(failure.reason().grpcStatus, details.getMessage()));
     status.put("meridian-reason", details.getReason());
     status.put("meridian-retry", details.getRetry());
     if (details.hasOutcome()) {
@@ -123,13 +109,8 @@ enum GrpcEncoding implements Encoding {
   }
 
   private Future<Void> end(HttpServerResponse response, Map<String, String> status) {
-    if (!response.headWritten()) {
-      response.putHeader("content-type", contentType).headers().addAll(status);
-      return response.end();
-    }
-    if (this == NATIVE) {
-      response.trailers().addAll(status);
-      return response.end();
+    if (this == NATIVE || !response.headWritten()) {
+      return GrpcFraming.end(response, contentType, status);
     }
     var lines = new StringBuilder();
     status.forEach((name, value) -> lines.append(name).append(':').append(value).append("\r\n"));
