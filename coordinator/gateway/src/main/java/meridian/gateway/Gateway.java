@@ -109,7 +109,7 @@ public final class Gateway implements AutoCloseable {
             address,
             certificates,
             MessageBudget.forEtcd(),
-            PortLimits.DEFAULT,
+            PortLimits.DEFAULT.forEtcd(),
             link::whyCutOff,
             this::whyNotReady);
     etcd = Optional.of(new EtcdServer(vertx, options, config.etcdAdvertised(), callers));

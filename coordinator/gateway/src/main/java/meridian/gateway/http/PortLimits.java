@@ -21,4 +21,10 @@ public record PortLimits(int connections, int calls, int waiting, Duration trans
     int waiting = Math.clamp(bytes / HEAP_BYTES_PER_WATCH, CALLS, WAITING_MAX);
     return new PortLimits(waiting + 4 * CALLS, CALLS, waiting, Duration.ofSeconds(60));
   }
+
+  /// Returns the limits with room for more running calls. etcd's clients have no pipelines, start
+  /// thousands of calls at once, and do not repeat a refused write.
+  public PortLimits forEtcd() {
+    return new PortLimits(connections, 4 * calls, waiting, transfer);
+  }
 }
