@@ -66,10 +66,11 @@ public record LeaderlessVote(TxnPart part, Proposal proposal) {
   }
 
   /// Returns whether a part can commit without the leader. Programs, snapshot isolation, range
-  /// deletions and reads made at vote time all require the leader: they need values, a horizon or a
-  /// timestamp that depend on the newest log entries.
+  /// deletions, plain puts and reads made at vote time all require the leader: they need values, a
+  /// horizon or a timestamp that depend on the newest log entries.
   public static boolean isPossibleFor(TxnPart part) {
     return !part.hasPrograms()
+        && !part.isPlainPut()
         && !part.isolation().isSnapshot()
         && part.deletedRanges().isEmpty()
         && !Loops.any(part.reads(), Observed::isAtVote);

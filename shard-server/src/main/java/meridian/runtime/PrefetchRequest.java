@@ -64,9 +64,9 @@ record PrefetchRequest(
   private static PrefetchRequest ofPart(TxnPart part) {
     List<Reading.Range> ranges = new ArrayList<>();
     part.reads().forEach(read -> ranges.add(new Reading.Range(read.range(), SCAN_KEYS_MAX, false)));
-    if (part.isolation().isSnapshot()) {
+    if (part.isolation().isSnapshot() || part.isPlainPut()) {
       // Snapshot isolation checks each written key for a newer version, to prevent lost updates
-      // (rule S4).
+      // (rule S4). A plain put continues that version (rule K40).
       part.writes().forEach(write -> ranges.add(Reading.Range.point(write.key())));
     } else {
       addUpdates(part, ranges);

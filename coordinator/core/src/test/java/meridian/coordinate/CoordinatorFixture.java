@@ -3,6 +3,7 @@ package meridian.coordinate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,9 +21,13 @@ import meridian.coordinate.routing.Router;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
 import meridian.model.Complaint;
+import meridian.model.EtcdSpace;
+import meridian.model.EtcdValue;
 import meridian.model.Hlc;
+import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lane;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
@@ -183,6 +188,22 @@ public final class CoordinatorFixture {
 
   public static Key key(String text) {
     return Key.utf8(text);
+  }
+
+  /// Returns a plain put of etcd's API, whose key is in [#HIGH].
+  public ClientMessage.Commit plainPut() {
+    Value value = EtcdValue.unversioned(ByteBuffer.allocate(1)).encode();
+    return new ClientMessage.Commit(
+        1,
+        txn(),
+        List.of(),
+        List.of(new Write.Put(EtcdSpace.stored(new byte[1]), value)),
+        Timestamp.ZERO,
+        9_000_000,
+        Isolation.STRICT_SERIALIZABLE,
+        Timestamp.ZERO,
+        Optional.empty(),
+        Optional.of(Lane.of(7, clock().plusMillis(20_000))));
   }
 
   public static Write put(String key) {

@@ -34,6 +34,7 @@ import meridian.storage.RangeTombstone;
 import meridian.storage.ShardMetadata;
 import meridian.validation.LockTable;
 import meridian.validation.LogTail;
+import meridian.validation.PlainPuts;
 import meridian.validation.PrepareTimeReads;
 import meridian.validation.RangeValidation;
 import meridian.validation.Validation;
@@ -315,6 +316,9 @@ public final class Voter {
     if (part.lane().isPresent() && part.lane().get().endsBefore(ts)) {
       return refuse(part, LANE_ENDED, out);
     }
+    if (part.isPlainPut()) {
+      return commitPlainPut(part, ts, out);
+    }
     // Cast no fast vote until the end of a leaderless period is applied. A new leader whose log
     // lacks that end would not recover the vote (rule O16).
     boolean isLeaderBased = !claims.areRequired() && shardState.leaderless().isEmpty();
@@ -330,6 +334,15 @@ public final class Voter {
     if (fast) {
       group.markSentToElectors(slot);
     }
+    return Answer.VOTED;
+  }
+
+  private Answer commitPlainPut(TxnPart part, Timestamp ts, Effects out) {
+    Optional<TxnPart> completed = PlainPuts.complete(part, tail);
+    if (completed.isEmpty()) {
+      return refuse(part, PlainPuts.NEEDS_READ, out);
+    }
+    append(new Command.OnePhase(completed.get(), ts), out);
     return Answer.VOTED;
   }
 

@@ -230,7 +230,7 @@ final class BlockingSession implements AutoCloseable {
     return new PermanentException(message, AbortReason.of(AbortReason.Kind.CANCELLED, message));
   }
 
-  private static UnknownOutcomeException interruptedChange() {
+  static UnknownOutcomeException interruptedChange() {
     Thread.currentThread().interrupt();
     return new UnknownOutcomeException(new UnconfirmedChange("the thread was interrupted"));
   }

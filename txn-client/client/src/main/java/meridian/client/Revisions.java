@@ -1,5 +1,6 @@
 package meridian.client;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -11,12 +12,14 @@ import meridian.model.Key;
 import meridian.model.RefusalDetail;
 import meridian.revision.AtRevision;
 import meridian.revision.Body;
+import meridian.revision.PlainPut;
 import meridian.revision.RevisionUnavailable;
 import meridian.revision.RevisionedSession;
 import meridian.txn.Attempt;
 import meridian.txn.AttemptAbortedException;
 import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
+import meridian.txn.Entry;
 import meridian.txn.InvalidRequest;
 import meridian.txn.TxnOptions;
 import meridian.txn.UnconfirmedChange;
@@ -58,7 +61,7 @@ public final class Revisions {
     return await(RevisionedSession::compaction);
   }
 
-  /// Reads the snapshot of [#current], or of [#recent] if the read need not be linearizable.
+  /// Reads the snapshot of [#current], or a nearby replica's if the read need not be linearizable.
   public <T> AtRevision<T> read(boolean isLinearizable, Function<ReadTransaction, T> work) {
     return new Call<T>(work)
         .run(
@@ -86,15 +89,32 @@ public final class Revisions {
         .run(true, (session, call) -> session.write(key, memory, options, call, call::end));
   }
 
-  /// Like [#read], without a thread. The body runs with the connection locked.
+  /// Like [#write(Optional, Function)], for a put that usually needs no read.
   ///
-  /// @param done called like a callback of [#start], with what returns the result or throws
-  public <T> void startRead(
-      boolean isLinearizable, Body<T> body, Consumer<Supplier<AtRevision<T>>> done) {
-    start(session -> session.read(memory, options, isLinearizable, body, deferred(done)));
+  /// @param withRead the same put as an ordinary body, which runs with the connection locked
+  public <T> AtRevision<T> put(PlainPut<T> put, Body<T> withRead) {
+    Mailbox<CallbackResult<AtRevision<T>>> answer = driver.mailbox();
+    start(session -> session.put(put, memory, options, withRead, answer::post));
+    return driver.answer(answer, BlockingSession::interruptedChange);
   }
 
-  /// Like [#write], in the manner of [#startRead].
+  /// Like [#read], for single keys and without a thread. Their rows come in the same order.
+  ///
+  /// @param done called like a callback of [#start], with what returns the result or throws
+  public void startGet(
+      boolean isLinearizable,
+      List<Key> keys,
+      Consumer<Supplier<AtRevision<List<Optional<Entry>>>>> done) {
+    start(session -> session.get(memory, options, isLinearizable, keys, deferred(done)));
+  }
+
+  /// Like [#put], in the manner of [#startGet].
+  public <T> void startPut(
+      PlainPut<T> put, Body<T> withRead, Consumer<Supplier<AtRevision<T>>> done) {
+    start(session -> session.put(put, memory, options, withRead, deferred(done)));
+  }
+
+  /// Like [#write], in the manner of [#startGet]. The body runs with the connection locked.
   public <T> void startWrite(
       Optional<Key> key, Body<T> body, Consumer<Supplier<AtRevision<T>>> done) {
     start(session -> session.write(key, memory, options, body, deferred(done)));

@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 /// @param createRevision the revision that created the key; 0 if it is `modRevision`
 /// @param modRevision the revision of the last change; 0 if it is that of the row's timestamp. Only
 ///   imports and restores store another
-/// @param version the number of changes since the key was created, starting at 1
+/// @param version the number of changes since the key was created, starting at 1; 0 in a plain put
+///   that its leader has not completed yet (rule K40)
 /// @param lease the id of the key's lease, or 0
 /// @param data the client's value. It is not copied, and must not be changed
 public record EtcdValue(
@@ -21,6 +22,11 @@ public record EtcdValue(
   /// Returns the value of a key that the running transaction creates.
   public static EtcdValue created(long lease, ByteBuffer data) {
     return new EtcdValue(0, 0, 1, lease, data);
+  }
+
+  /// Returns the value of a plain put, whose leader fills in its version and creation (rule K40).
+  public static EtcdValue unversioned(ByteBuffer data) {
+    return new EtcdValue(0, 0, 0, 0, data);
   }
 
   /// Returns the value with which the running transaction replaces this one. A committed value must
@@ -61,6 +67,10 @@ public record EtcdValue(
   /// Whether a row is well formed, and names a lease.
   public static boolean hasLease(Value row, long lease) {
     return isWellFormed(row) && decode(row).lease() == lease;
+  }
+
+  static boolean isUnversioned(Value row) {
+    return isWellFormed(row) && decode(row).version() == 0;
   }
 
   private static boolean isWellFormed(Value row) {

@@ -195,6 +195,24 @@ public record TxnPart(
     return participants.size() == 1;
   }
 
+  /// Whether the transaction is a plain put of etcd's API, on which only a leader may vote (rule
+  /// K40).
+  public boolean isPlainPut() {
+    return lane.isPresent()
+        && isOnlyParticipant()
+        && writes.size() == 1
+        && writes.getFirst() instanceof Write.Put put
+        && put.key().startsWith(EtcdSpace.KEYS)
+        && EtcdValue.isUnversioned(put.value());
+  }
+
+  /// Returns a plain put with the value that it stores. The hash remains that of the request, so
+  /// that its coordinator and its retries recognize the vote (rule L7).
+  public TxnPart completedWith(EtcdValue value) {
+    return with(
+        reads, List.of(new Write.Put(writes.getFirst().key(), value.encode())), programs, hash);
+  }
+
   /// Whether the transaction consists of programs.
   public boolean hasPrograms() {
     return !programs.isEmpty();

@@ -17,6 +17,7 @@ import meridian.txn.CausalContext;
 import meridian.txn.Entry;
 import meridian.txn.Session;
 import meridian.txn.TxnEnd;
+import meridian.txn.TxnOptions;
 
 /// A connection's view of the *mark* during one epoch of the cluster. The mark is the version of
 /// one ordinary row, and no revision above it has been shown to any client (rule K23).
@@ -28,6 +29,12 @@ final class Mark {
   /// for a minute (rule G5).
   private static final long AGE_MILLIS_MAX = 30_000;
 
+  /// How long a serializable read may use the mark without looking at it again.
+  private static final long FRESH_MICROS = 20_000;
+
+  private static final TxnOptions NEAREST =
+      TxnOptions.within(500_000).reading(TxnOptions.Reads.NEAREST).atMost(1);
+
   private static final String OUTDATED =
       "the cluster was recovered or restored meanwhile: try again";
 
@@ -36,6 +43,8 @@ final class Mark {
   private final Session session;
   private final ClusterEpoch epoch;
   private final Rounds<Timestamp> reads = new Rounds<>(this::read);
+  private final Rounds<Boolean> looks = new Rounds<>(this::readNearest);
+  private long freshUntilMicros = Long.MIN_VALUE;
   private List<Waiter> unpublished = new ArrayList<>();
   private boolean isRaising;
 
@@ -66,6 +75,11 @@ final class Mark {
     reads.join(done);
   }
 
+  /// Reports a mark that is at least every revision that any client has seen before an action ran.
+  void current(Runnable beforeRound, Consumer<CallbackResult<Timestamp>> done) {
+    reads.join(beforeRound, done);
+  }
+
   /// Reports the last known mark, unless that is too old to read.
   void recent(Consumer<CallbackResult<Timestamp>> done) {
     if (isOld()) {
@@ -73,6 +87,38 @@ final class Mark {
     } else {
       done.accept(ok(known));
     }
+  }
+
+  /// Like [#recent], but lags only as the nearest replica does, while that answers (rule K43).
+  void nearby(Consumer<CallbackResult<Timestamp>> done) {
+    if (session.nowMicros() < freshUntilMicros) {
+      recent(done);
+    } else {
+      looks.join(_ -> recent(done));
+    }
+  }
+
+  private void readNearest(Consumer<CallbackResult<Boolean>> done) {
+    Steps.<Boolean>transact(
+        session,
+        new CausalContext(),
+        NEAREST,
+        (attempt, found) ->
+            attempt.get(
+                EtcdSpace.MARK,
+                then(
+                    found,
+                    row -> {
+                      // Only a round can tell whether the epoch has ended, or the row is gone.
+                      row.filter(_ -> attempt.lastEpochId() == epoch.id())
+                          .flatMap(Entry::version)
+                          .ifPresentOrElse(this::saw, () -> current(_ -> {}));
+                      found.accept(ok(true));
+                    })),
+        result -> {
+          freshUntilMicros = session.nowMicros() + FRESH_MICROS;
+          done.accept(result);
+        });
   }
 
   private void saw(Timestamp version) {

@@ -55,13 +55,17 @@ final class RevisionedCall<T> {
   }
 
   void read(boolean isLinearizable) {
-    revisions.withMark(
-        isLinearizable ? Mark::current : Mark::recent,
-        done,
-        (space, mark) -> {
-          long revision = EtcdSpace.revision(mark);
-          readSnapshot(revision, revision, () -> passMark(space, mark, () -> read(true)));
-        });
+    revisions.withMark(isLinearizable ? Mark::current : Mark::nearby, done, this::read);
+  }
+
+  void read(Space space, Timestamp mark) {
+    long revision = EtcdSpace.revision(mark);
+    readSnapshot(revision, revision, () -> passMark(space, mark, () -> read(true)));
+  }
+
+  /// Ends the request with a result that was obtained for it.
+  void end(CallbackResult<AtRevision<T>> result) {
+    done.accept(result);
   }
 
   void readAt(long revision) {
@@ -125,10 +129,15 @@ final class RevisionedCall<T> {
   }
 
   void write() {
+    write(body);
+  }
+
+  /// @param first the request's body, or a [PlainPut] with the same effect
+  void write(Body<T> first) {
     revisions.withSpace(
         done,
         space -> {
-          var run = new Run(space, false);
+          var run = new Run(space, first, false);
           space.mark().current(run::onMark);
           run.start(remaining());
         });
@@ -151,6 +160,7 @@ final class RevisionedCall<T> {
   /// One transaction of a request that may write.
   private final class Run implements TxnBody {
     private final Space space;
+    private final Body<T> work;
     private final boolean readsSnapshot;
 
     /// The result of the request's round, and what waits for it.
@@ -164,8 +174,9 @@ final class RevisionedCall<T> {
     /// What follows an attempt that was rolled back here.
     private Optional<Runnable> instead = Optional.empty();
 
-    Run(Space space, boolean readsSnapshot) {
+    Run(Space space, Body<T> work, boolean readsSnapshot) {
       this.space = space;
+      this.work = work;
       this.readsSnapshot = readsSnapshot;
     }
 
@@ -183,7 +194,7 @@ final class RevisionedCall<T> {
 
     @Override
     public void run(Attempt attempt) {
-      body.run(
+      work.run(
           attempt,
           result -> {
             afterRound = () -> conclude(attempt, result);
@@ -218,7 +229,7 @@ final class RevisionedCall<T> {
     }
 
     private void runOnSnapshot() {
-      var run = new Run(space, true);
+      var run = new Run(space, body, true);
       run.onMark(ok(mark));
       run.start(snapshotOf(EtcdSpace.revision(mark)).atMost(1));
     }
@@ -264,10 +275,16 @@ final class RevisionedCall<T> {
         case TxnEnd.Unknown _ -> done.accept(unconfirmed("the commit was not answered in time"));
         case TxnEnd.Aborted aborted when readsSnapshot && aborted.reason().kind().isRetriable() ->
             passMark(space, mark, RevisionedCall.this::write);
+        case TxnEnd.Aborted aborted when needsRead(aborted.reason()) -> write();
         case TxnEnd.Failed(var why) when isGone(why) ->
             passMark(space, mark, RevisionedCall.this::write);
         case TxnEnd.Aborted _, TxnEnd.Failed _ -> done.accept(failed(Steps.errorOf(end)));
       }
+    }
+
+    /// Whether the leader has refused to complete a plain put (rule K40).
+    private boolean needsRead(AbortReason reason) {
+      return work instanceof PlainPut && reason.kind() == AbortReason.Kind.INVALID;
     }
 
     private void publish(Timestamp ts) {

@@ -3,14 +3,17 @@ package meridian.revision;
 import static meridian.revision.Steps.ok;
 import static meridian.txn.AsyncSteps.then;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import meridian.model.EtcdSpace;
 import meridian.model.Key;
+import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
+import meridian.txn.Entry;
 import meridian.txn.Session;
 import meridian.txn.TxnOptions;
 
@@ -20,15 +23,20 @@ public final class RevisionedSession {
   /// What a connection holds during one epoch of the cluster.
   record Space(Mark mark, Lanes lanes) {}
 
+  /// How far ahead of the clock a commit can be without delaying reads (rule K28).
+  private static final long HARMLESS_LEAD_MILLIS = 3;
+
   private final Session session;
   private final Rounds<Space> openings = new Rounds<>(this::open);
   private final Rounds<Long> compactions = new Rounds<>(this::readCompaction);
   private final WriteQueues queues;
+  private final SharedGets gets;
   private Optional<Space> opened = Optional.empty();
 
   public RevisionedSession(Session session) {
     this.session = session;
     this.queues = new WriteQueues(task -> session.after(0, task));
+    this.gets = new SharedGets(this, session);
   }
 
   /// Reports a revision that is at least every revision that any client has seen before this call.
@@ -55,7 +63,7 @@ public final class RevisionedSession {
     withSpace(done, _ -> compactions.join(done));
   }
 
-  /// Runs a body without writes on the snapshot of [#current], or else of [#recent].
+  /// Runs a body without writes on the snapshot of [#current], or else of the nearest mark.
   public <T> void read(
       CausalContext memory,
       TxnOptions options,
@@ -63,6 +71,22 @@ public final class RevisionedSession {
       Body<T> body,
       Consumer<CallbackResult<AtRevision<T>>> done) {
     new RevisionedCall<>(this, memory, options, body, done).read(isLinearizable);
+  }
+
+  /// Like [#read], for single keys. Their rows come in the same order.
+  public void get(
+      CausalContext memory,
+      TxnOptions options,
+      boolean isLinearizable,
+      List<Key> keys,
+      Consumer<CallbackResult<AtRevision<List<Optional<Entry>>>>> done) {
+    Body<List<Optional<Entry>>> body = (attempt, found) -> attempt.getAll(keys, found);
+    var call = new RevisionedCall<>(this, memory, options, body, done);
+    if (isLinearizable) {
+      gets.add(keys, call);
+    } else {
+      call.read(false);
+    }
   }
 
   /// Runs a body without writes on the snapshot of a revision, and reports the current revision
@@ -106,7 +130,41 @@ public final class RevisionedSession {
         };
     queues.enter(
         key.get(),
+        false,
         new RevisionedCall<>(this, memory.withReservedKeys(), options, body, leave)::write);
+  }
+
+  /// Like [#write], for a put that needs no read unless its key has a lease (rule K40).
+  ///
+  /// @param withRead the same put as an ordinary body
+  public <T> void put(
+      PlainPut<T> put,
+      CausalContext memory,
+      TxnOptions options,
+      Body<T> withRead,
+      Consumer<CallbackResult<AtRevision<T>>> done) {
+    Consumer<CallbackResult<AtRevision<T>>> leave =
+        result -> {
+          leaveOnTime(put.key(), result);
+          done.accept(result);
+        };
+    var call = new RevisionedCall<>(this, memory.withReservedKeys(), options, withRead, leave);
+    queues.enter(put.key(), true, () -> call.write(put));
+  }
+
+  /// Keeps a put's place until the clock is near its timestamp. Otherwise the puts of one key could
+  /// outrun the clocks, until the servers refuse all requests (rule K42).
+  private <T> void leaveOnTime(Key key, CallbackResult<AtRevision<T>> result) {
+    long leadMillis =
+        result instanceof CallbackResult.Ok<AtRevision<T>>(var written)
+            ? EtcdSpace.timestamp(written.revision()).millis() - session.now().millis()
+            : 0;
+    if (leadMillis > HARMLESS_LEAD_MILLIS) {
+      long waitMillis = Math.min(leadMillis, Limits.AHEAD_MILLIS_MAX) - HARMLESS_LEAD_MILLIS;
+      session.after(1_000 * waitMillis, () -> queues.leave(key));
+    } else {
+      queues.leave(key);
+    }
   }
 
   Session session() {

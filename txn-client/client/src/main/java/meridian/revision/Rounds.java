@@ -10,6 +10,7 @@ import meridian.txn.CallbackResult;
 final class Rounds<T> {
   private final Consumer<Consumer<CallbackResult<T>>> operation;
   private List<Consumer<CallbackResult<T>>> waiting = new ArrayList<>();
+  private final List<Runnable> beforeNextRun = new ArrayList<>();
   private boolean isRunning;
 
   Rounds(Consumer<Consumer<CallbackResult<T>>> operation) {
@@ -23,7 +24,15 @@ final class Rounds<T> {
     }
   }
 
+  /// Like [#join(Consumer)], and runs an action just before the caller's run begins.
+  void join(Runnable beforeRun, Consumer<CallbackResult<T>> done) {
+    beforeNextRun.add(beforeRun);
+    join(done);
+  }
+
   private void run() {
+    beforeNextRun.forEach(Runnable::run);
+    beforeNextRun.clear();
     List<Consumer<CallbackResult<T>>> members = waiting;
     waiting = new ArrayList<>();
     isRunning = true;

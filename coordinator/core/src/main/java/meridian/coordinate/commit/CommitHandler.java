@@ -173,7 +173,12 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
             division.parts(ts, deadline, self, author),
             large.send(m),
             due + limits.finishMicros());
-    boolean hasRead = !division.reads().isEmpty() || m.isolation().isSnapshot() || m.isStaged();
+    // A lane counts only in its epoch, like a read (rule K26).
+    boolean hasRead =
+        !division.reads().isEmpty()
+            || m.isolation().isSnapshot()
+            || m.isStaged()
+            || m.lane().isPresent();
     Awaited awaited =
         new Awaited(
             txn, hasRead ? Optional.of(new Reader(client, mark.epochId())) : Optional.empty());

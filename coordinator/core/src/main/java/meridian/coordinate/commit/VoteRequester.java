@@ -112,6 +112,7 @@ public final class VoteRequester {
   /// Whether the electorate of a participant, if it has one, is worth asking.
   boolean isFast(TxnPart part, Now now) {
     return Write.staged(part.writes()).isEmpty()
+        && !part.isPlainPut()
         && isFast(part.shard(), part.isOnlyParticipant(), now);
   }
 

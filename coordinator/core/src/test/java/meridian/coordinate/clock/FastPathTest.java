@@ -21,6 +21,7 @@ import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
 import meridian.coordinate.CoordinatorFixture;
 import meridian.coordinate.commit.FastPathHeuristic;
+import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.entry.Ballot;
 import meridian.entry.Electorate;
 import meridian.model.NodeId;
@@ -165,6 +166,19 @@ class FastPathTest {
     fixture.sent.clear();
     fixture.commit(put("b"), put("j"));
     assertEquals(List.of(B), to(fixture.part(LOW)));
+  }
+
+  /// K40: a new leader would recover the put without its version.
+  @Test
+  void noElectorIsAskedAboutAPlainPut() {
+    var far =
+        new CoordinatorFixture(
+            CoordinatorLimits.DEFAULT, new TreeMap<>(Map.of(A, 90_000L, B, 90_000L, C, 90_000L)));
+    far.from(A, new CoordinatorMessage.Voted(CoordinatorFixture.HIGH, SECOND, ALL, List.of()));
+    far.commit(put("z"));
+    assertEquals(3, far.take(ParticipantMessage.PrepareTxn.class).size());
+    far.from(CoordinatorFixture.CLIENT, far.plainPut());
+    assertFalse(far.takeOne(ParticipantMessage.PrepareTxn.class).fast());
   }
 
   /// If the fast path rarely finishes first, the coordinator suspends it and relies on ordinary

@@ -57,6 +57,11 @@ class EpochMarkTest {
             fixture.clock()));
   }
 
+  @Test
+  void aRedirectDoesNotCarryALaneIntoAnotherEpoch() {
+    assertOnlyQueriedAfterARebuild(fixture.plainPut());
+  }
+
   private void assertOnlyQueriedAfterARebuild(ClientMessage.Commit commit) {
     fixture.from(CLIENT, commit);
     assertFalse(fixture.take(ParticipantMessage.PrepareTxn.class).isEmpty());

@@ -58,7 +58,15 @@ class LeaderlessRoutingTest {
             Optional.empty(),
             Optional.empty(),
             Map.of(),
-            List.of(LOW)));
+            List.of(LOW, CoordinatorFixture.HIGH)));
+  }
+
+  /// K40: other replicas would store the put without its version.
+  @Test
+  void aPlainPutGoesToTheLeader() {
+    fixture.from(CLIENT, fixture.plainPut());
+    assertEquals(List.of(), fixture.receivers(Propose.class));
+    assertEquals(1, fixture.receivers(ParticipantMessage.PrepareTxn.class).size());
   }
 
   private TxnPart propose(Write... writes) {

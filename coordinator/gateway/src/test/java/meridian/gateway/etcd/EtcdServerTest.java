@@ -44,7 +44,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Transaction;
@@ -98,6 +100,38 @@ class EtcdServerTest {
               .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
+  }
+
+  /// Each of clientv3's contenders for a mutex puts its own key, and reads all the others.
+  @Test
+  void manyContendersForALockAllGetAnAnswer() {
+    var owner =
+        RangeRequest.newBuilder()
+            .setKey(TestClient.bytes("mutex/"))
+            .setRangeEnd(TestClient.bytes("mutex0"))
+            .setSortTarget(RangeRequest.SortTarget.CREATE)
+            .setSortOrder(RangeRequest.SortOrder.ASCEND)
+            .build();
+    Function<Integer, Long> contend =
+        number -> {
+          var txn = TxnRequest.newBuilder();
+          txn.addSuccessBuilder()
+              .getRequestPutBuilder()
+              .setKey(TestClient.bytes("mutex/" + number));
+          txn.addSuccessBuilder().setRequestRange(owner.toBuilder().setLimit(1));
+          return (number % 2 == 0 ? first : second)
+              .txn(txn)
+              .getResponses(1)
+              .getResponseRange()
+              .getCount();
+        };
+    List<Long> counts =
+        IntStream.range(0, 150)
+            .boxed()
+            .gather(Gatherers.mapConcurrent(150, contend))
+            .sorted()
+            .toList();
+    assertEquals(LongStream.rangeClosed(1, 150).boxed().toList(), counts);
   }
 
   @Test

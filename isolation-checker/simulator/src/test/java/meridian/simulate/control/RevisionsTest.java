@@ -8,22 +8,29 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.RetriableException;
+import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.commit.ParticipantMessage;
 import meridian.control.ClusterRecovery;
 import meridian.directory.Automation;
 import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
+import meridian.model.EtcdValue;
 import meridian.model.Key;
 import meridian.model.Lane;
 import meridian.model.Message;
@@ -31,6 +38,8 @@ import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.revision.AtRevision;
+import meridian.revision.Body;
+import meridian.revision.PlainPut;
 import meridian.revision.RevisionUnavailable;
 import meridian.server.etcd.LeaseStore;
 import meridian.server.etcd.LeaseTasks;
@@ -40,6 +49,7 @@ import meridian.simulate.kernel.Trace;
 import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
 import meridian.txn.ClientMessage;
+import meridian.txn.Entry;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,8 +57,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// The revisions of etcd's key space, through three gateways (rules K20 to K28). The keys `A` and
-/// `Z` and the mark lie in three shards.
+/// The revisions of etcd's key space, through three gateways (rules K20 to K28 and K40 to K43). The
+/// keys `A` and `Z` and the mark lie in three shards.
 @Tag("slow")
 class RevisionsTest {
   private static final NodeId N1 = new NodeId(1);
@@ -57,6 +67,7 @@ class RevisionsTest {
   private static final Key A = key("a");
   private static final Key Z = key("z");
   private static final Value ONE = Value.number(1);
+  private static final ByteBuffer DATA = ByteBuffer.allocate(1);
 
   private final ControlCluster cluster =
       new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
@@ -250,6 +261,101 @@ class RevisionsTest {
   }
 
   @Test
+  void plainPutsOfOneKeyReadNothingAndCountTheirVersions() {
+    List<Long> revisions = new ArrayList<>();
+    List.of(first, second, third).forEach(gateway -> startPlainPuts(gateway, 20, revisions));
+    awaitDistinct(revisions, 60);
+    assertEquals(List.of(60, 0L), List.of(lanesSent().size(), readsOf(A)));
+    assertEquals(
+        new EtcdValue(Collections.min(revisions), Collections.max(revisions), 60, 0, DATA),
+        valueOf(A));
+
+    first.call(operator, db -> db.revisions().write(tx -> delete(tx, A)));
+    startPlainPuts(second, 1, revisions);
+    awaitDistinct(revisions, 61);
+    assertEquals(new EtcdValue(revisions.getLast(), revisions.getLast(), 1, 0, DATA), valueOf(A));
+  }
+
+  @Test
+  void aPlainPutOfALeasedKeyRunsWithARead() {
+    Value leased = EtcdValue.created(7, DATA).encode();
+    first.call(
+        operator, db -> db.revisions().write(tx -> tx.compareAndSet(A, Optional.empty(), leased)));
+    List<Long> revisions = new ArrayList<>();
+    startPlainPuts(first, 1, revisions);
+    awaitDistinct(revisions, 1);
+    assertEquals(Optional.of(ONE), readAt(revisions.getFirst(), A));
+  }
+
+  @Test
+  void thePlainPutsOfAKeyDoNotOutrunTheClocks() {
+    put(first, Z);
+    publishFuture();
+    List<Long> revisions = new ArrayList<>();
+    startPlainPuts(first, 65, revisions);
+    operator.pause(SECONDS);
+    assertEquals(64, revisions.size());
+    awaitDistinct(revisions, 65);
+  }
+
+  @Test
+  void theGetsOfARoundShareOneReadAndJoinNoRoundThatHasBegun() {
+    put(first, A);
+    put(first, Z);
+    Key absent = key("b");
+    sent.clear();
+    Map<Integer, Optional<Key>> found = startGets(first, List.of(A, Z, absent, A, A, Z));
+    operator.await("the gets", () -> found.size() == 6);
+    assertEquals(
+        Stream.of(A, Z, null, A, A, Z).map(Optional::ofNullable).toList(),
+        List.copyOf(found.values()));
+    // The first get has begun a round by itself.
+    assertEquals(List.of(2L, 2L, 1L), List.of(readsOf(EtcdSpace.MARK), readsOf(A), readsOf(Z)));
+  }
+
+  @Test
+  void aStalledKeyDelaysTheOtherGetsOfItsRoundOnlyBriefly() {
+    put(first, A);
+    first.dropRequests(request -> reads(request, Z));
+    Map<Integer, Optional<Key>> found = startGets(first, List.of(A, A, Z));
+    operator.pause(SECONDS / 2);
+    assertEquals(Map.of(0, Optional.of(A), 1, Optional.of(A)), found);
+    first.dropRequests(_ -> false);
+    operator.await("the stalled get", () -> found.size() == 3);
+  }
+
+  @Test
+  void getsOfLargeRowsReadThemAgainWithTheirOwnMemory() {
+    Value large = Value.wrap(new byte[600_000]);
+    for (Key key : List.of(A, Z)) {
+      first.call(
+          operator,
+          db -> db.revisions().write(tx -> tx.compareAndSet(key, Optional.empty(), large)));
+    }
+    sent.clear();
+    Map<Integer, Optional<Key>> found = startGets(first, List.of(A, A, Z));
+    operator.await("the gets", () -> found.size() == 3);
+    assertEquals(Stream.of(A, A, Z).map(Optional::of).toList(), List.copyOf(found.values()));
+    assertEquals(2, readsOf(Z));
+  }
+
+  @Test
+  void aSerializableReadFollowsTheWritesOfOtherGateways() {
+    versionOf(second, A);
+    put(first, A);
+    operator.pause(SECONDS / 5);
+    assertEquals(
+        Optional.of(ONE),
+        second.call(operator, db -> db.revisions().read(false, tx -> tx.get(A))).value());
+
+    second.dropRequests(request -> reads(request, EtcdSpace.MARK));
+    operator.pause(SECONDS);
+    assertEquals(
+        Optional.of(ONE),
+        second.call(operator, db -> db.revisions().read(false, tx -> tx.get(A))).value());
+  }
+
+  @Test
   void aReadAfterAWriteDoesNotWaitForThePeriodicClosing() {
     for (ScriptedClient reader : List.of(first, second, third)) {
       versionOf(reader, A);
@@ -402,6 +508,70 @@ class RevisionsTest {
         .toList();
   }
 
+  private long readsOf(Key key) {
+    return sent.stream().filter(request -> reads(request, key)).count();
+  }
+
+  private static boolean reads(ClientMessage.Request request, Key key) {
+    return request instanceof ClientMessage.Read read
+        && read.ranges().stream().anyMatch(range -> range.keys().contains(key));
+  }
+
+  private static boolean delete(Transaction tx, Key key) {
+    tx.delete(key);
+    return true;
+  }
+
+  private EtcdValue valueOf(Key key) {
+    Entry row =
+        third.call(operator, db -> db.revisions().read(true, tx -> tx.getEntry(key))).value().get();
+    return EtcdValue.decode(row.value()).committedAt(row.version().orElseThrow());
+  }
+
+  /// Starts plain puts of `A` at once. One that falls back to a read stores [#ONE].
+  private void startPlainPuts(ScriptedClient gateway, int count, List<Long> revisions) {
+    var _ =
+        gateway.start(
+            db -> {
+              for (int i = 0; i < count; i++) {
+                db.newSession()
+                    .revisions()
+                    .startPut(
+                        new PlainPut<>(A, DATA, true),
+                        putOfOne(A),
+                        result -> revisions.add(result.get().revision()));
+              }
+              return true;
+            });
+  }
+
+  private static Body<Boolean> putOfOne(Key key) {
+    return (attempt, then) -> {
+      attempt.put(key, ONE);
+      then.accept(new CallbackResult.Ok<>(true));
+    };
+  }
+
+  /// Starts a linearizable get of each key at once. Collects the keys of their rows, by position.
+  private Map<Integer, Optional<Key>> startGets(ScriptedClient gateway, List<Key> keys) {
+    Map<Integer, Optional<Key>> found = new TreeMap<>();
+    var _ =
+        gateway.start(
+            db -> {
+              for (int i = 0; i < keys.size(); i++) {
+                int position = i;
+                db.newSession()
+                    .revisions()
+                    .startGet(
+                        true,
+                        List.of(keys.get(i)),
+                        rows -> found.put(position, rows.get().value().getFirst().map(Entry::key)));
+              }
+              return true;
+            });
+    return found;
+  }
+
   private long count(Class<?> kind) {
     return sent.stream().filter(kind::isInstance).count();
   }
@@ -475,10 +645,7 @@ class RevisionsTest {
                             session.<Boolean>write(
                                 new CausalContext(),
                                 TxnOptions.within(5 * SECONDS),
-                                (attempt, then) -> {
-                                  attempt.put(key, ONE);
-                                  then.accept(new CallbackResult.Ok<>(true));
-                                },
+                                putOfOne(key),
                                 result ->
                                     revisions.add(
                                         ((CallbackResult.Ok<AtRevision<Boolean>>) result)

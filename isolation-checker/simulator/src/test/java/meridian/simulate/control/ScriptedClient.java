@@ -3,6 +3,7 @@ package meridian.simulate.control;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
@@ -27,6 +28,7 @@ final class ScriptedClient implements Node {
 
   private NodeId node;
   private boolean dropsOutcomes;
+  private Predicate<ClientMessage.Request> isDropped = _ -> false;
   private final Session session;
   private final ApplicationThread thread;
   private final Database database;
@@ -56,6 +58,10 @@ final class ScriptedClient implements Node {
 
   void dropOutcomes(boolean drops) {
     dropsOutcomes = drops;
+  }
+
+  void dropRequests(Predicate<ClientMessage.Request> which) {
+    isDropped = which;
   }
 
   <T> CompletableFuture<T> start(Function<Database, T> call) {
@@ -101,6 +107,7 @@ final class ScriptedClient implements Node {
     for (SessionOutput output : session.takeOutputs()) {
       switch (output) {
         case SessionOutput.Open open -> session.onUp(open.endpoint());
+        case SessionOutput.Send send when isDropped.test(send.request()) -> {}
         case SessionOutput.Send send -> out.send(node, send.request());
       }
     }

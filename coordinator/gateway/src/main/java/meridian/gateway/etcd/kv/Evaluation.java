@@ -32,6 +32,15 @@ final class Evaluation {
     /// @param after the revision of the request's writes; `before` if it has none
     ResponseOp complete(long before, long after);
 
+    /// @param old what the put has replaced, if the request has asked for it
+    static Draft ofPut(Optional<KeyValue> old) {
+      return (_, after) -> {
+        var response = PutResponse.newBuilder().setHeader(Headers.at(after));
+        old.ifPresent(response::setPrevKv);
+        return ResponseOp.newBuilder().setResponsePut(response).build();
+      };
+    }
+
     static ResponseOp of(AtRevision<Draft> result) {
       long revision = result.revision();
       return result.value().complete(result.hasWritten() ? revision - 1 : revision, revision);
@@ -122,11 +131,7 @@ final class Evaluation {
   private Draft put(PutRequest request) {
     Optional<KeyValue> old = writer.put(request).filter(_ -> request.getPrevKv()).map(held::add);
     written.add(Writer.storedKey(request));
-    return (_, after) -> {
-      var response = PutResponse.newBuilder().setHeader(Headers.at(after));
-      old.ifPresent(response::setPrevKv);
-      return ResponseOp.newBuilder().setResponsePut(response).build();
-    };
+    return Draft.ofPut(old);
   }
 
   private Draft delete(DeleteRangeRequest request) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.model.EtcdLeaseRows;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -82,8 +83,18 @@ final class Footprint {
     return writes;
   }
 
-  /// The key that may be written, if there is exactly one.
-  Optional<Key> onlyWrittenKey() {
+  /// The key under which the request waits for others that would abort it. That is the start of a
+  /// range that it reads and writes into, as the contenders for a lock do, or else the only key
+  /// that it may write.
+  Optional<Key> contendedKey() {
+    return Stream.concat(reads.stream(), writes.stream())
+        .filter(range -> !range.isPoint() && writes.stream().anyMatch(range::overlaps))
+        .findFirst()
+        .map(KeyRange::start)
+        .or(this::onlyWrittenKey);
+  }
+
+  private Optional<Key> onlyWrittenKey() {
     return writes.stream()
         .findFirst()
         .filter(first -> first.isPoint() && writes.stream().allMatch(first::equals))

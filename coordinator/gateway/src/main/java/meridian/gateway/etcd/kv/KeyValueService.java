@@ -14,6 +14,8 @@ import dev.meridian.etcd.ResponseOp;
 import dev.meridian.etcd.TxnRequest;
 import dev.meridian.etcd.TxnResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,11 +29,14 @@ import meridian.gateway.etcd.call.Headers;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.etcd.kv.Evaluation.Draft;
 import meridian.model.EtcdSpace;
+import meridian.model.Key;
 import meridian.model.Value;
 import meridian.revision.AtRevision;
 import meridian.revision.Body;
+import meridian.revision.PlainPut;
 import meridian.txn.Attempt;
 import meridian.txn.CallbackResult;
+import meridian.txn.Entry;
 
 /// etcd's `KV` service. Each request but `Compact` runs as one [RequestOp]. Thread-safe.
 public final class KeyValueService {
@@ -136,12 +141,17 @@ public final class KeyValueService {
     boolean isList = !request.getRequestRange().getRangeEnd().isEmpty();
     Database database = isList ? call.database().withTimeout(LIST_TIMEOUT) : call.database();
     Revisions revisions = database.revisions();
+    RemainingCounts own = counts.of(call.user());
     if (request.getRequestRange().getRevision() > 0) {
-      AtRevision<RangeReader> past = readAt(request.getRequestRange(), revisions, held);
+      AtRevision<RangeReader> past = readAt(request.getRequestRange(), revisions, held, own);
       RangeResponse.Builder response = past.value().response(past.revision());
       return ResponseOp.newBuilder()
           .setResponseRange(response.setHeader(Headers.at(past.revision())))
           .build();
+    }
+    if (isPlainPut(request)) {
+      return Draft.of(
+          revisions.put(plainPut(request), withRead(request, footprint.singleKeys(), held)));
     }
     rights.requireLeases(call, footprint);
     Function<Transaction, Draft> attempt =
@@ -151,8 +161,8 @@ public final class KeyValueService {
               new Evaluation(
                   new TransactionRows(tx),
                   held,
-                  counts,
-                  range -> readPast(range, tx, revisions, held));
+                  own,
+                  range -> readPast(range, tx, revisions, held, own));
           Draft draft = evaluation.run(request);
           if (!request.hasRequestRange()) {
             Rights.requireAll(call, footprint, evaluation.written());
@@ -161,7 +171,7 @@ public final class KeyValueService {
         };
     return Draft.of(
         footprint.mayWrite()
-            ? revisions.write(footprint.onlyWrittenKey(), attempt)
+            ? revisions.write(footprint.contendedKey(), attempt)
             : revisions.read(footprint.isLinearizable(), tx -> attempt.apply((Transaction) tx)));
   }
 
@@ -177,37 +187,74 @@ public final class KeyValueService {
       return false;
     }
     var held = new HeldRows(call::charge);
-    Body<Draft> body =
-        (attempt, then) ->
-            attempt.getAll(
-                footprint.singleKeys(),
-                read ->
-                    then.accept(
-                        read instanceof CallbackResult.Failed<?>(RuntimeException why)
-                            ? new CallbackResult.Failed<>(why)
-                            : evaluate(request, attempt, held)));
+    Revisions revisions = call.database().revisions();
+    List<Key> keys = footprint.singleKeys();
     Consumer<Supplier<AtRevision<Draft>>> respond =
         result -> done.accept(() -> Draft.of(result.get()));
-    Revisions revisions = call.database().revisions();
-    if (footprint.mayWrite()) {
-      revisions.startWrite(footprint.onlyWrittenKey(), body, respond);
+    if (isPlainPut(request)) {
+      revisions.startPut(plainPut(request), withRead(request, keys, held), respond);
+    } else if (footprint.mayWrite()) {
+      revisions.startWrite(footprint.contendedKey(), withRead(request, keys, held), respond);
     } else {
-      revisions.startRead(footprint.isLinearizable(), body, respond);
+      revisions.startGet(
+          footprint.isLinearizable(),
+          keys,
+          found -> done.accept(() -> answer(request, keys, found.get(), held)));
     }
     return true;
   }
 
-  private CallbackResult<Draft> evaluate(RequestOp request, Attempt attempt, HeldRows held) {
+  /// Whether a request is a put that depends neither on its key's value nor on a lease (rule K40).
+  private static boolean isPlainPut(RequestOp request) {
+    PutRequest put = request.getRequestPut();
+    return request.hasRequestPut()
+        && put.getLease() == 0
+        && !put.getPrevKv()
+        && !put.getIgnoreValue()
+        && !put.getIgnoreLease();
+  }
+
+  private static PlainPut<Draft> plainPut(RequestOp request) {
+    PutRequest put = request.getRequestPut();
+    return new PlainPut<>(
+        Writer.storedKey(put),
+        put.getValue().asReadOnlyByteBuffer(),
+        Draft.ofPut(Optional.empty()));
+  }
+
+  /// Returns the body of a request that may write, and needs only these rows.
+  private Body<Draft> withRead(RequestOp request, List<Key> keys, HeldRows held) {
+    return (attempt, then) ->
+        attempt.getAll(
+            keys,
+            read ->
+                then.accept(
+                    read instanceof CallbackResult.Failed<?>(RuntimeException why)
+                        ? new CallbackResult.Failed<>(why)
+                        : tryEvaluate(request, attempt, held)));
+  }
+
+  private CallbackResult<Draft> tryEvaluate(RequestOp request, Attempt attempt, HeldRows held) {
     try {
-      Function<RangeRequest, RangeReader> noHistory =
-          range -> {
-            throw new IllegalStateException("an earlier revision cannot be prefetched");
-          };
       return new CallbackResult.Ok<>(
-          new Evaluation(new PrefetchedRows(attempt), held, counts, noHistory).run(request));
+          evaluate(request, new PrefetchedRows.OfAttempt(attempt), held));
     } catch (RuntimeException failure) {
       return new CallbackResult.Failed<>(failure);
     }
+  }
+
+  private ResponseOp answer(
+      RequestOp request, List<Key> keys, AtRevision<List<Optional<Entry>>> found, HeldRows held) {
+    return evaluate(request, new PrefetchedRows.ReadOnly(keys, found.value()), held)
+        .complete(found.revision(), found.revision());
+  }
+
+  private Draft evaluate(RequestOp request, PrefetchedRows rows, HeldRows held) {
+    Function<RangeRequest, RangeReader> noHistory =
+        _ -> {
+          throw new IllegalStateException("an earlier revision cannot be prefetched");
+        };
+    return new Evaluation(rows, held, counts, noHistory).run(request);
   }
 
   private static Footprint check(RequestOp request) {
@@ -221,19 +268,24 @@ public final class KeyValueService {
 
   /// Reads an earlier revision for a transaction.
   private RangeReader readPast(
-      RangeRequest range, ReadTransaction tx, Revisions revisions, HeldRows held) {
+      RangeRequest range,
+      ReadTransaction tx,
+      Revisions revisions,
+      HeldRows held,
+      RemainingCounts own) {
     long revision = range.getRevision();
     RequestChecker.refuseIf(revision < 0, EtcdError.COMPACTED);
     RequestChecker.refuseIf(
         tx.snapshot().filter(at -> revision > EtcdSpace.revision(at)).isPresent(),
         EtcdError.FUTURE_REVISION);
-    return readAt(range, revisions, held).value();
+    return readAt(range, revisions, held, own).value();
   }
 
-  private AtRevision<RangeReader> readAt(RangeRequest range, Revisions revisions, HeldRows held) {
+  private AtRevision<RangeReader> readAt(
+      RangeRequest range, Revisions revisions, HeldRows held, RemainingCounts own) {
     return revisions.readAt(
         range.getRevision(),
-        tx -> new RangeReader(range, held).read(new TransactionRows((Transaction) tx), counts));
+        tx -> new RangeReader(range, held).read(new TransactionRows((Transaction) tx), own));
   }
 
   private static RequestOp asOperation(RangeRequest request) {

@@ -92,7 +92,8 @@ final class RangeReader {
   /// @param isPage whether the caller may next ask for the keys after the last one that it gets
   private void countAll(Rows rows, RemainingCounts counts, boolean isPage) {
     Optional<Timestamp> snapshot = rows.snapshot();
-    count = snapshot.flatMap(at -> counts.find(at, range)).orElseGet(() -> rows.count(range));
+    count =
+        snapshot.map(at -> counts.count(at, range, rows::count)).orElseGet(() -> rows.count(range));
     if (snapshot.isPresent() && isPage) {
       byte[] last = found.get(wanted - 2).getKey().toByteArray();
       var rest = new KeyRange(EtcdSpace.stored(last).next(), range.end());

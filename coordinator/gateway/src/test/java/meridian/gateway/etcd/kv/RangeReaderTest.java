@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.meridian.etcd.RangeRequest;
 import dev.meridian.etcd.RangeResponse;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,9 +43,13 @@ class RangeReaderTest {
   }
 
   private RangeResponse read() {
+    return read(counts);
+  }
+
+  private RangeResponse read(RemainingCounts known) {
     var held = new HeldRows(bytes -> heldBytesMax = Math.max(heldBytesMax, heldBytes += bytes));
     RangeResponse page =
-        new RangeReader(request.build(), held).read(rows, counts).response(0).build();
+        new RangeReader(request.build(), held).read(rows, known).response(0).build();
     request.setKey(page.getKvsList().getLast().getKey().concat(bytes("\0")));
     return page;
   }
@@ -55,6 +60,25 @@ class RangeReaderTest {
       assertEquals(left, read().getCount());
     }
     assertTrue(rows.visited <= 2 * KEYS + 20, "rows visited: " + rows.visited);
+  }
+
+  @Test
+  void aListingThroughSeveralGatewaysCostsLinearTime() {
+    List<RemainingCounts> gateways = List.of(counts, new RemainingCounts());
+    request.setLimit(10);
+    for (int page = 0; page < KEYS / 10; page++) {
+      assertEquals(KEYS - 10 * page, read(gateways.get(page % 2)).getCount());
+    }
+    assertTrue(rows.visited <= 5 * KEYS, "rows visited: " + rows.visited);
+  }
+
+  @Test
+  void aUserCountsNoKeyOutsideItsOwnRange() {
+    read(counts.of(Optional.of("wide")));
+    request.setKey(bytes("1500"));
+    rows.visited = 0;
+    assertEquals(500, read(counts.of(Optional.of("narrow"))).getCount());
+    assertEquals(101 + 500, rows.visited);
   }
 
   @Test

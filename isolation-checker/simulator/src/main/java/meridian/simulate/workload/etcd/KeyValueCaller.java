@@ -25,8 +25,10 @@ import dev.meridian.etcd.ResponseOp;
 import dev.meridian.etcd.TxnRequest;
 import dev.meridian.etcd.TxnResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.EtcdException;
@@ -36,8 +38,8 @@ import meridian.simulate.kernel.EventCounters;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.EtcdOracle;
 
-/// A client of etcd that reads, writes and compacts, one request at a time. Some of its keys have
-/// leases, which it revokes or lets expire.
+/// A client of etcd that reads, writes and compacts, usually one request at a time. Some of its
+/// keys have leases, which it revokes or lets expire.
 final class KeyValueCaller {
   private static final List<EtcdError> FAULTS =
       List.of(EtcdError.TIMED_OUT, EtcdError.TOO_MANY_REQUESTS);
@@ -78,10 +80,12 @@ final class KeyValueCaller {
       return;
     }
     long kind = chance.between(0, 99);
-    if (kind < 35) {
+    if (kind < 28) {
       range();
+    } else if (kind < 55) {
+      startPut(somePut(key(someLetter(chance))).setLease(chance.flip() ? lease : 0)).run();
     } else if (kind < 65) {
-      put();
+      burst();
     } else if (kind < 88) {
       transact();
     } else if (kind < 94) {
@@ -93,6 +97,19 @@ final class KeyValueCaller {
     }
   }
 
+  /// Starts gets and plain puts of one key together, so that they share rounds (rules K40, K41).
+  private void burst() {
+    ByteString busy = key(someLetter(chance));
+    List<Runnable> started = new ArrayList<>();
+    for (long left = chance.between(3, 7); left > 0; left--) {
+      started.add(
+          chance.percent(35)
+              ? startPut(somePut(busy).clearPrevKv())
+              : startRange(RangeRequest.newBuilder().setKey(key(someLetter(chance)))));
+    }
+    started.forEach(Runnable::run);
+  }
+
   private void range() {
     char start = someLetter(chance);
     var request = RangeRequest.newBuilder().setKey(key(start)).setRangeEnd(someEnd(start, chance));
@@ -102,20 +119,27 @@ final class KeyValueCaller {
     } else {
       request.setSerializable(chance.percent(15));
     }
+    startRange(request).run();
+  }
+
+  /// Returns what waits for the response.
+  private Runnable startRange(RangeRequest.Builder request) {
     EtcdOracle.Start began = oracle.start();
     Stream<EtcdError> allowed =
         request.getRevision() > 0 ? Stream.of(EtcdError.COMPACTED) : Stream.empty();
-    send("KV/Range", request, RangeResponse.class, allowed)
-        .ifPresent(
-            response -> {
-              known = response.getKvsCount() > 0 ? chance.pick(response.getKvsList()) : known;
-              tally.count(EtcdWorkload.READS);
-              answered(
-                  began,
-                  RequestOp.newBuilder().setRequestRange(request),
-                  ResponseOp.newBuilder().setResponseRange(response),
-                  response.getHeader());
-            });
+    var answer = start("KV/Range", request, RangeResponse.class, allowed);
+    return () -> answer.get().ifPresent(response -> onRange(began, request, response));
+  }
+
+  private void onRange(
+      EtcdOracle.Start began, RangeRequest.Builder request, RangeResponse response) {
+    known = response.getKvsCount() > 0 ? chance.pick(response.getKvsList()) : known;
+    tally.count(EtcdWorkload.READS);
+    answered(
+        began,
+        RequestOp.newBuilder().setRequestRange(request),
+        ResponseOp.newBuilder().setResponseRange(response),
+        response.getHeader());
   }
 
   private PutRequest.Builder somePut(ByteString key) {
@@ -125,20 +149,19 @@ final class KeyValueCaller {
         .setPrevKv(chance.flip());
   }
 
-  private void put() {
-    PutRequest.Builder request =
-        somePut(key(someLetter(chance))).setLease(chance.flip() ? lease : 0);
+  private Runnable startPut(PutRequest.Builder request) {
     EtcdOracle.Start began = oracle.start();
-    send("KV/Put", request, PutResponse.class, Stream.of(EtcdError.LEASE_NOT_FOUND))
-        .ifPresent(
-            response -> {
-              tally.count(EtcdWorkload.WRITES);
-              answered(
-                  began,
-                  RequestOp.newBuilder().setRequestPut(request),
-                  ResponseOp.newBuilder().setResponsePut(response),
-                  response.getHeader());
-            });
+    var answer = start("KV/Put", request, PutResponse.class, Stream.of(EtcdError.LEASE_NOT_FOUND));
+    return () -> answer.get().ifPresent(response -> onPut(began, request, response));
+  }
+
+  private void onPut(EtcdOracle.Start began, PutRequest.Builder request, PutResponse response) {
+    tally.count(EtcdWorkload.WRITES);
+    answered(
+        began,
+        RequestOp.newBuilder().setRequestPut(request),
+        ResponseOp.newBuilder().setResponsePut(response),
+        response.getHeader());
   }
 
   private void delete() {
@@ -220,22 +243,30 @@ final class KeyValueCaller {
 
   private <R> Optional<R> send(
       String method, Message.Builder request, Class<R> type, Stream<EtcdError> allowed) {
+    return start(method, request, type, allowed).get();
+  }
+
+  private <R> Supplier<Optional<R>> start(
+      String method, Message.Builder request, Class<R> type, Stream<EtcdError> allowed) {
     Duration timeout = Duration.ofMillis(chance.percent(10) ? chance.between(1, 300) : 3_000);
-    try {
-      return Optional.of(
-          type.cast(gateway.call(method, request.build(), timeout, chance.percent(70))));
-    } catch (EtcdException failure) {
-      Invariant.check(
-          Stream.concat(FAULTS.stream(), allowed).anyMatch(failure::is),
-          "no fault explains that %s %s has failed with: %s",
-          method,
-          request,
-          failure.text());
-      if (!failure.is(EtcdError.TIMED_OUT)) {
-        putsOf(request.build()).forEach(oracle::refused);
+    Supplier<Message> response =
+        gateway.start(method, request.build(), timeout, chance.percent(70));
+    return () -> {
+      try {
+        return Optional.of(type.cast(response.get()));
+      } catch (EtcdException failure) {
+        Invariant.check(
+            Stream.concat(FAULTS.stream(), allowed).anyMatch(failure::is),
+            "no fault explains that %s %s has failed with: %s",
+            method,
+            request,
+            failure.text());
+        if (!failure.is(EtcdError.TIMED_OUT)) {
+          putsOf(request.build()).forEach(oracle::refused);
+        }
+        return Optional.empty();
       }
-      return Optional.empty();
-    }
+    };
   }
 
   private static List<PutRequest> putsOf(Message request) {

@@ -112,25 +112,28 @@ final class SimEtcdGateway implements ClientTask, SessionHost {
     return new SimCall(connection.newSession().withTimeout(timeout));
   }
 
-  /// Makes a call with one response.
+  /// Starts a call with one response if it needs no thread, and returns what finishes the call.
+  /// That throws [EtcdException] if the call fails.
   ///
   /// @param mayShortcut whether the request may take the path that needs no thread
-  /// @throws EtcdException if the call fails
-  Message call(String name, Message request, Duration timeout, boolean mayShortcut) {
+  Supplier<Message> start(String name, Message request, Duration timeout, boolean mayShortcut) {
     var method = (Methods.Unary) methods.find(name).orElseThrow();
     SimCall call = begin(timeout);
     List<Supplier<Message>> result = new ArrayList<>();
-    try {
-      if (mayShortcut && method.shortcut().tryStart(request, call, result::add)) {
-        beforeWaiting(() -> !result.isEmpty());
-        return result.getFirst().get();
+    boolean hasStarted = mayShortcut && method.shortcut().tryStart(request, call, result::add);
+    return () -> {
+      try {
+        if (hasStarted) {
+          beforeWaiting(() -> !result.isEmpty());
+          return result.getFirst().get();
+        }
+        return method.run().apply(request, call);
+      } catch (MeridianException | RevisionUnavailable failure) {
+        throw EtcdException.of(failure);
+      } finally {
+        call.end();
       }
-      return method.run().apply(request, call);
-    } catch (MeridianException | RevisionUnavailable failure) {
-      throw EtcdException.of(failure);
-    } finally {
-      call.end();
-    }
+    };
   }
 
   Requests<Message> open(String name, Call call, Responses<Message> responses) {
