@@ -45,8 +45,8 @@ public final class SnapshotReads {
     /// Returns the slot number that pages of the applied state report.
     long pageSlot();
 
-    /// Returns the oldest readable timestamp. A replica may keep more than its log requires.
-    default Timestamp horizon(ShardState state) {
+    /// Returns the oldest timestamp for a read. A replica may keep more than its log requires.
+    default Timestamp horizon(ShardState state, ParticipantMessage.ReadRequest request) {
       return state.horizon();
     }
 
@@ -176,7 +176,7 @@ public final class SnapshotReads {
       refuse(request, from, "some of these keys have migrated to another shard", out);
       return true;
     }
-    Timestamp horizon = host.horizon(shardState);
+    Timestamp horizon = host.horizon(shardState, request);
     if (request.at().isBefore(horizon)) {
       out.send(from, new CoordinatorMessage.ReadTooOld(shard, request.id(), horizon));
       return true;

@@ -63,6 +63,7 @@ public record FederationStatus(
   /// @param lag the number of blocks that peers have applied and this replica has not
   /// @param firstHeight the first block that is not pruned
   /// @param prunableBelow the first block that this replica still needs
+  /// @param configuration the number of the configuration that this replica has switched to
   public record Shard(
       int shard,
       long view,
@@ -71,9 +72,10 @@ public record FederationStatus(
       long lag,
       boolean voting,
       Optional<Long> firstHeight,
-      Optional<Long> prunableBelow) {
+      Optional<Long> prunableBelow,
+ Optional<Integer> configuration) {
     public Shard(int shard, long view, String leader, long height, long lag, boolean voting) {
-      this(shard, view, leader, height, lag, voting, Optional.empty(), Optional.empty());
+      this(shard, view, leader, height, lag, voting, Optional.empty(), Optional.empty(), Optional.empty());
     }
   }
 

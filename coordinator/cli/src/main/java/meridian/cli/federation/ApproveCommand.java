@@ -7,13 +7,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Supplier;
 import meridian.admin.AdminException;
 import meridian.admin.FederationApprovals;
 import meridian.admin.FederationRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
-import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
 import meridian.federation.config.FederatedConfig;
@@ -22,7 +20,6 @@ import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.ConfigurationProposals;
 import meridian.federation.membership.Member;
-import meridian.federation.membership.Peers;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.SigningDomain;
 import meridian.ledger.format.Decoder;
@@ -30,7 +27,6 @@ import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.ErrorReason;
-import meridian.model.PeerKeys;
 import meridian.model.Timestamp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,7 +70,11 @@ final class ApproveCommand extends FederationSubcommand {
       ConfigurationDiff.between(approved, proposal).forEach(this::note);
       noteIgnoredKeys(wanted, proposal);
       try {
-        requireUnusedKeys(approved.peers(), proposal.peers(), server::database);
+        for (String peer : proposal.peers().ids().keySet()) {
+          if (!approved.peers().ids().containsKey(peer)) {
+            new NewPeerCheck(approved, member, server).run(peer);
+          }
+        }
       } catch (MeridianException failure) {
         return fail(
             ExitCode.of(failure),
@@ -103,23 +103,6 @@ final class ApproveCommand extends FederationSubcommand {
       return proposal;
     } catch (InvalidChain invalid) {
       throw new IllegalArgumentException(file + ": " + invalid.getMessage(), invalid);
-    }
-  }
-
-  /// Refuses a new peer if keys that were written under earlier rules would pass for its messages.
-  /// The rules in force allow no further ones (rule Z20).
-  static void requireUnusedKeys(Peers approved, Peers proposed, Supplier<Database> connect) {
-    for (String peer : proposed.ids().keySet()) {
-      if (!approved.ids().containsKey(peer)) {
-        try (Database database = connect.get()) {
-          var found = database.scan(PeerKeys.of(peer)).take(1).list();
-          if (!found.isEmpty()) {
-            throw new IllegalArgumentException(
-                "the key %s would pass for a message of %s: delete all keys under %s first"
-                    .formatted(found.getFirst().key(), peer, PeerKeys.of(peer).start()));
-          }
-        }
-      }
     }
   }
 

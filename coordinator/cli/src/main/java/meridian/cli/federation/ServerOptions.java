@@ -1,5 +1,11 @@
 package meridian.cli.federation;
 
+import meridian.net.HostPort;
+import meridian.federation.membership.Server;
+import meridian.admin.Routes;
+import meridian.admin.FederationStatus;
+import meridian.admin.AdminException;
+import java.util.List;
 import java.nio.file.Path;
 import meridian.admin.client.AdminClient;
 import meridian.client.Database;
@@ -9,7 +15,7 @@ import meridian.tls.TlsFiles;
 import picocli.CommandLine.Option;
 
 /// The options for connecting to a server of the operator's organization.
-final class ServerOptions {
+final class ServerOptions implements NewPeerCheck.Access {
   @Option(
       names = "--at",
       required = true,
@@ -32,7 +38,26 @@ final class ServerOptions {
   }
 
   /// Connects as a client, which needs the server's client address.
-  Database database() {
+  @Override
+  public Database database() {
     return Meridian.connect(at, Options.defaults().withTls(TlsFiles.parse(tls, Path.of(""))));
+  }
+
+  @Override
+  public List<FederationStatus.Shard> shards() throws AdminException, InterruptedException {
+    return shardsAt(at);
+  }
+
+  @Override
+  public List<FederationStatus.Shard> shardsOf(Server other)
+      throws AdminException, InterruptedException {
+    return shardsAt(new HostPort(other.host(), other.port()).toString());
+  }
+
+  private List<FederationStatus.Shard> shardsAt(String address)
+      throws AdminException, InterruptedException {
+    try (AdminClient client = AdminClient.of(address, tls)) {
+      return client.send(Routes.FEDERATION).shards();
+    }
   }
 }

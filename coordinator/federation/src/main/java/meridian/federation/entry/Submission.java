@@ -32,7 +32,7 @@ public sealed interface Submission
 
   /// A certified header that shows up to which time another shard has decided all its transactions.
   /// This shard keeps each [Receipt] until such headers show that no other shard needs it (rule
-  /// Z5).
+  /// Z5). Shard 0 logs such headers to know that a shard has not halted (rule D21).
   record Settled(CommitProof proof) implements Submission {}
 
   /// Returns the deduplication id: a chain includes at most one submission with this id.

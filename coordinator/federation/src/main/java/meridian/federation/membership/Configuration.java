@@ -235,12 +235,22 @@ public record Configuration(
 
   /// Whether a member without reserve may still consent to pruning, at intervals (rule J11).
   public boolean prunesWithoutReserve() {
-    return rulesVersion > 2;
+    return rulesVersion >= 3;
   }
 
   /// Whether [PeerKeys] are reserved for messages between federations (rule Z20).
   public boolean reservesPeerKeys() {
-    return 2 < rulesVersion;
+    return rulesVersion >= 3;
+  }
+
+  /// Whether a key change waits until the server's shards are known to commit (rule D21).
+  public boolean guardsKeyChanges() {
+    return rulesVersion >= 3;
+  }
+
+  /// Whether a vote pays only for the barred keys that it really visits (rule Z14).
+  public boolean indexesBarredKeys() {
+    return rulesVersion >= 3;
   }
 
   public Configuration withQuotas(Quotas agreed) {

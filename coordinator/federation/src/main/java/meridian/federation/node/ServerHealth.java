@@ -33,7 +33,7 @@ public final class ServerHealth {
       return Optional.of(
           "configuration "
               + node.configuration().number()
-              + " lacks this server's key: check that --cluster has the current addresses and keys of its peers. Otherwise it was removed, or waits for approvals, or for a quorum of the others to log its new key (one per member in 10 minutes)");
+              + " lacks this server's key: check that --cluster has the current addresses and keys of its peers. Otherwise it was removed, or waits for approvals, or for a quorum of the others to log its new key (one per member in 10 minutes, and none while one of its shards is halted: that shard may need the old data directory)");
     }
     int proven = node.configurations().lastNumber();
     if (node.replicas().stream().anyMatch(one -> one.knownConfiguration().number() > proven)) {

@@ -120,8 +120,12 @@ final class ReadProxy implements SnapshotReads.Host {
   }
 
   @Override
-  public Timestamp horizon(ShardState ignored) {
-    return replica.horizon();
+  public Timestamp horizon(ShardState ignored, ReadRequest request) {
+    Timestamp oldest = Timestamp.ZERO;
+    for (Reading.Range range : request.ranges()) {
+      oldest = Timestamp.max(oldest, replica.horizon(range.keys()));
+    }
+    return oldest;
   }
 
   @Override

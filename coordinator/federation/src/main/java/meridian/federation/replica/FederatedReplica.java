@@ -1,5 +1,6 @@
 package meridian.federation.replica;
 
+import meridian.model.KeyRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -331,7 +332,14 @@ public final class FederatedReplica {
 
   private StateRecovery repair(Timestamp checkpoint, Manifest stored, Optional<StateExtent> found) {
     return new RangeRepair(
-        chooseSources(), host.self(), checkpoint, stored.tables(), found, reader, host);
+        chooseSources(),
+        host.self(),
+        checkpoint,
+        stored.tables(),
+        found,
+        reader,
+        host,
+        keys -> running.horizon().repairs(keys, stored.tables().horizon()));
   }
 
   private Committee chooseSources() {
@@ -492,9 +500,9 @@ public final class FederatedReplica {
     running.own().keep(snapshot, now);
   }
 
-  /// Returns the oldest timestamp at which [#state] can be read. It trails the chain's (rule D19).
-  public Timestamp horizon() {
-    return running.horizon().oldestReadable();
+  /// Returns the oldest timestamp at which these keys can be read. It trails the chain's (rule D19).
+  public Timestamp horizon(KeyRange keys) {
+    return running.horizon().oldestReadable(keys);
   }
 
   /// Whether [#state] and [#agreement] may be used to serve requests.

@@ -100,6 +100,11 @@ final class ReceiptInbox {
     return gathered.computeIfAbsent(MemberTxnIds.memberOf(txn), _ -> new TreeMap<>());
   }
 
+  boolean has(TxnId txn, ShardId voter) {
+    ReceiptSet known = gatheredOf(txn).get(txn);
+    return known != null && known.receipts.containsKey(voter);
+  }
+
   void decideIfPossible(TxnId txn, Now now) {
     ShardMetadata.Prepared prepared = validator.state().prepared().get(txn);
     ReceiptSet known = gatheredOf(txn).get(txn);

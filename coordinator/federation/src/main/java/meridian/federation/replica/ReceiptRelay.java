@@ -1,5 +1,6 @@
 package meridian.federation.replica;
 
+import meridian.storage.ShardMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ import meridian.node.Now;
 final class ReceiptRelay {
   private static final long ASK_MICROS = 1_000_000;
 
+  /// The age of a vote from which another shard may soon need it for a fence (rule Z4).
+  private static final long ORPHAN_MILLIS = 4_000;
+
   /// Each block header states the time up to which this shard has decided all transactions.
   /// Whenever that time passes a multiple of this interval, the shard sends the certified header to
   /// the other shards. They can then delete the votes that they retain for this shard (rule Z5).
@@ -44,6 +48,7 @@ final class ReceiptRelay {
   /// The member number of each shard's last known leader.
   private final Map<ShardId, Integer> leaders = new TreeMap<>();
 
+  private Optional<CommitProof> lastProof = Optional.empty();
   private long headPeriod;
   private long askAtMicros;
 
@@ -67,6 +72,7 @@ final class ReceiptRelay {
 
   void applied(CommittedBlock committed, BlockEffects effects) {
     prover.applied(committed.proof());
+    lastProof = Optional.of(committed.proof());
     effects.ended().forEach(inbox::drop);
     SortedMap<ShardId, List<ProvenReceipt>> outgoing = new TreeMap<>();
     for (ProvenReceipt proven : ProvenReceipt.allIn(committed)) {
@@ -103,10 +109,19 @@ final class ReceiptRelay {
     if (own().filter(member -> member.serverOf(relay.source()).id().equals(from)).isEmpty()) {
       return;
     }
+    if (relay.source().equals(ShardId.DIRECTORY)) {
+      send(relay.source(), List.of(), List.of(), lastProof);
+      return;
+    }
     leaders.put(relay.source(), relay.leader());
     relay.receipts().forEach(proven -> inbox.receive(proven, host.now()));
     relay.head().ifPresent(head -> pool.addProof(0, new Submission.Settled(head), host.now()));
     relay.wanted().forEach(txn -> prover.request(txn, List.of(relay.source())));
+  }
+
+  /// Asks a shard, on behalf of shard 0, for the proof of its last block (rule D21).
+  void requestHead(ShardId shard) {
+    send(shard, List.of(), List.of(), Optional.empty());
   }
 
   void tick(NodeId leader, Now now) {
@@ -127,7 +142,9 @@ final class ReceiptRelay {
   private void requestOverdueReceipts() {
     SortedMap<Integer, NavigableSet<TxnId>> overdue = new TreeMap<>();
     for (TxnId txn : validator.applied().locks().overdue(host.clock())) {
-      overdue.computeIfAbsent(MemberTxnIds.memberOf(txn), _ -> new TreeSet<>()).add(txn);
+      if (lacksReceipts(txn)) {
+        overdue.computeIfAbsent(MemberTxnIds.memberOf(txn), _ -> new TreeSet<>()).add(txn);
+      }
     }
     overdue.forEach(
         (member, all) -> {
@@ -141,19 +158,44 @@ final class ReceiptRelay {
         });
   }
 
+  /// Whether an overdue transaction may have lost receipts. In an overloaded shard, most only wait
+  /// for a block, and proving their votes again would delay that further (rule Z13).
+  private boolean lacksReceipts(TxnId txn) {
+    return validator.locks().contains(txn)
+        && !pool.hasDecision(txn)
+        && (isSenderFor(host.shard()) || mayBeOrphaned(txn));
+  }
+
+  private boolean mayBeOrphaned(TxnId txn) {
+    return prepared(txn).ts().plusMillis(ORPHAN_MILLIS).isBefore(host.clock());
+  }
+
+  private ShardMetadata.Prepared prepared(TxnId txn) {
+    return Objects.requireNonNull(validator.state().prepared().get(txn));
+  }
+
   private void requestReceipts(List<TxnId> txns) {
     SortedMap<ShardId, List<TxnId>> wanted = new TreeMap<>();
     for (TxnId txn : txns) {
-      List<ShardId> participants =
-          Objects.requireNonNull(validator.state().prepared().get(txn)).part().participants();
-      prover.request(txn, participants);
-      participants.forEach(shard -> wanted.computeIfAbsent(shard, _ -> new ArrayList<>()).add(txn));
+      List<ShardId> missing =
+          prepared(txn).part().participants().stream()
+              .filter(shard -> !inbox.has(txn, shard))
+              .toList();
+      // A participant that has voted asks for this shard's receipt itself.
+      if (mayBeOrphaned(txn)) {
+        prover.request(txn, missing);
+      }
+      missing.forEach(shard -> wanted.computeIfAbsent(shard, _ -> new ArrayList<>()).add(txn));
     }
     wanted.forEach((shard, some) -> send(shard, List.of(), some, Optional.empty()));
   }
 
   private void announce(Optional<CommitProof> head) {
-    configuration().shards().forEach(shard -> send(shard, List.of(), List.of(), head));
+    if (!host.shard().equals(ShardId.DIRECTORY)) {
+      configuration().shards().stream()
+          .filter(shard -> !shard.equals(ShardId.DIRECTORY))
+          .forEach(shard -> send(shard, List.of(), List.of(), head));
+    }
   }
 
   private void relay(ShardId shard, List<ProvenReceipt> receipts) {
@@ -164,9 +206,7 @@ final class ReceiptRelay {
   private void send(
       ShardId shard, List<ProvenReceipt> receipts, List<TxnId> wanted, Optional<CommitProof> head) {
     ShardId source = host.shard();
-    if (!shard.equals(source)
-        && !shard.equals(ShardId.DIRECTORY)
-        && !source.equals(ShardId.DIRECTORY)) {
+    if (!shard.equals(source)) {
       var relay =
           new ReplicaMessage.Relay(
               shard, source, leaders.getOrDefault(source, 0), receipts, wanted, head);

@@ -1,5 +1,6 @@
 package meridian.federation.replica;
 
+import meridian.federation.validate.ReconfigurationState;
 import java.util.List;
 import java.util.Optional;
 import meridian.entry.LogEntry;
@@ -203,6 +204,9 @@ final class RunningReplica {
   }
 
   void submit(ConfigurationChange change, Now now) {
+    if (!isPassive && change instanceof Rekey rekey) {
+      requestHeads(rekey);
+    }
     if (!isPassive
         && validator.eligibility(change) == Eligibility.READY
         && pool.find(change.id()).isEmpty()
@@ -210,6 +214,18 @@ final class RunningReplica {
       moves.admitted(change);
       pool.addProof(authorOf(change), change, now);
       host.send(List.of(agreement.leader()), true, pool.find(change.id()).stream().toList());
+    }
+  }
+
+  /// Obtains the proofs that a key change needs: that its server's shards commit (rule D21).
+  private void requestHeads(Rekey rekey) {
+    ReconfigurationState governance = validator.applied().governance();
+    Configuration current = validator.applied().head().configuration();
+    if (governance.isDue(rekey, current, host.clock()) && validator.admission().admits(rekey)) {
+      governance
+          .activity()
+          .unconfirmed(rekey.server(), current, host.clock())
+          .forEach(relays::requestHead);
     }
   }
 

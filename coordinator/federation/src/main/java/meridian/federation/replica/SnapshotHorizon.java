@@ -1,5 +1,6 @@
 package meridian.federation.replica;
 
+import meridian.model.KeyRange;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
@@ -35,12 +36,14 @@ final class SnapshotHorizon {
   /// The horizons that the chain has reached after `collected`.
   private final Deque<Mark> permitted = new ArrayDeque<>();
 
+  private final RepairedRanges repaired;
   private Mark collected;
   private OptionalLong lastBlockMicros = OptionalLong.empty();
 
   /// @param collectedSlot the slot up to which the stored state is collected
   SnapshotHorizon(BufferedRecords records, ShardState state, long collectedSlot) {
     this.stored = records.table(state.shard(), 'K');
+    this.repaired = new RepairedRanges(records, state.shard());
     Timestamp oldest =
         stored
             .get(collectedSlot)
@@ -53,8 +56,14 @@ final class SnapshotHorizon {
     claims.add(snapshot, now);
   }
 
-  Timestamp oldestReadable() {
-    return collected.ts;
+  Timestamp oldestReadable(KeyRange keys) {
+    return Timestamp.max(collected.ts, repaired.horizonOf(keys));
+  }
+
+  /// Refuses the reads of these keys below a horizon of the chain, since a repair is about to
+  /// replace their versions with those that the peers have kept (rule D22).
+  void repairs(KeyRange keys, Timestamp horizon) {
+    repaired.add(keys, horizon, collected.ts);
   }
 
   /// Called after each block.

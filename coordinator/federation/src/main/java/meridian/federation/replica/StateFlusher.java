@@ -87,7 +87,10 @@ final class StateFlusher {
     if (frozen.isEmpty() && !host.isFlushing()) {
       ShardMetadata tables = state.tables();
       var manifest = new Manifest(tables, validator.applied());
-      frozen = Optional.of(new Frozen(checkpoint, manifest, flush(tables)));
+      // A repair collects nothing, so readers keep their versions outside the damage (rule D22).
+      long collected = horizon.advance(0, host.now());
+      StateFlush flush = flush(ManifestStore.withHorizonSlot(tables, collected));
+      frozen = Optional.of(new Frozen(checkpoint, manifest, flush));
     }
   }
 

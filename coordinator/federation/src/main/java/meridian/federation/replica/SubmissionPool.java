@@ -1,5 +1,7 @@
 package meridian.federation.replica;
 
+import meridian.federation.entry.MemberTxnIds;
+import meridian.model.TxnId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +148,12 @@ final class SubmissionPool {
       add(submission, bytes, queue, now);
     }
     return fits;
+  }
+
+  /// Whether this replica has assembled a decision for the transaction.
+  boolean hasDecision(TxnId txn) {
+    Hash id = new Submission.Decide(txn, List.of()).id();
+    return queue(proofs, MemberTxnIds.memberOf(txn)).get(id).isPresent();
   }
 
   void add(Submission submission, long bytes, SubmissionQueue queue, Now now) {

@@ -82,6 +82,7 @@ public record FederatedView(
         Math.max(0, agreement.peerHeight() - height),
         agreement.isVoting(),
         Optional.of(replica.archive().firstHeight()),
-        Optional.of(replica.archive().prunableBelow()));
+        Optional.of(replica.archive().prunableBelow()),
+ Optional.of(replica.validatorState().head().configuration().number()));
   }
 }

@@ -1,5 +1,7 @@
 package meridian.federation.transfer;
 
+import meridian.model.KeyRange;
+import java.util.function.Consumer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -35,11 +37,14 @@ public final class RangeRepair extends StateRecovery {
   private final ShardMetadata metadata;
   private final StateReader reader;
   private final StateTransfer.Environment environment;
+  private final Consumer<KeyRange> beforeReplacing;
   private Optional<StateExtent> found;
   private Optional<Rest> rest = Optional.empty();
 
   /// @param metadata the stored metadata, which is that of the checkpoint
   /// @param found damage that a read has met, and that the store may not know of
+  /// @param beforeReplacing receives the keys that are about to lose their versions below the
+  ///   chain's horizon
   public RangeRepair(
       Committee committee,
       NodeId self,
@@ -47,13 +52,15 @@ public final class RangeRepair extends StateRecovery {
       ShardMetadata metadata,
       Optional<StateExtent> found,
       StateReader reader,
-      StateTransfer.Environment environment) {
+      StateTransfer.Environment environment,
+      Consumer<KeyRange> beforeReplacing) {
     super(new PieceFetcher(committee, self, environment));
     this.shard = committee.shard();
     this.checkpoint = checkpoint;
     this.metadata = metadata;
     this.reader = reader;
     this.environment = environment;
+    this.beforeReplacing = beforeReplacing;
     this.found = found;
   }
 
@@ -78,7 +85,7 @@ public final class RangeRepair extends StateRecovery {
     if (piece.isEmpty()) {
       return fetcher.progress(now);
     }
-    StateExtent covered = store(wanted.from(), piece.get());
+    StateExtent covered = store(wanted, piece.get());
     rest =
         Cursor.after(covered)
             .filter(next -> next.isWithin(wanted.extent()))
@@ -115,8 +122,11 @@ public final class RangeRepair extends StateRecovery {
     return widest;
   }
 
-  /// Replaces all that lies between a piece's query and the next, and returns that extent.
-  private StateExtent store(Cursor from, StatePiece piece) {
+  /// Replaces what lies between a piece's query and the next, and returns that extent. The keys
+  /// after the damage stay as they are, since readers may need their old versions (rule D22).
+  private StateExtent store(Rest wanted, StatePiece piece) {
+    Cursor from = wanted.from();
+    KeyRange damaged = wanted.extent().keys();
     Query next = piece.next().orElseThrow();
     StateExtent covered =
         switch (from) {
@@ -126,20 +136,24 @@ public final class RangeRepair extends StateRecovery {
                       keys.position(),
                       next instanceof Query.VersionRows to
                           ? new RowPosition(to.from(), to.atMost())
-                          : RowPosition.END));
+                          : RowPosition.END).intersect(RowSpan.of(damaged)));
           case Cursor.Outcomes outcomes ->
               new StateExtent.Outcomes(
                   after(outcomes),
                   next instanceof Query.OutcomeRows to ? to.after() : Optional.empty());
         };
     boolean hasVersions = from instanceof Cursor.Keys;
+    if (hasVersions) {
+      beforeReplacing.accept(covered.keys());
+    }
+    long collected = reader.tables(shard).map(ShardMetadata::horizonSlot).orElse(0L);
     environment.flush(
         new StateFlush(
                 shard,
-                hasVersions ? piece.rows() : List.of(),
+                hasVersions ? piece.rows().stream().filter(row -> damaged.contains(row.key())).toList() : List.of(),
                 hasVersions ? List.of() : piece.outcomes(),
                 List.of(),
-                metadata)
+                ManifestStore.withHorizonSlot(metadata, collected))
             .replacing(covered));
     return covered;
   }

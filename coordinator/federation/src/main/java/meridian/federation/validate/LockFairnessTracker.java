@@ -69,6 +69,10 @@ public final class LockFairnessTracker {
   private final List<KeyClaim> claims = new ArrayList<>();
   private ObstructionAccounts obstructions = new ObstructionAccounts();
 
+  /// By member, what [#barredKeys] has found in the current block. A release does not change that,
+  /// since the keys of a slow lock then cool off.
+  private final Map<Integer, BarredKeys> barred = new TreeMap<>();
+
   LockFairnessTracker copy() {
     var copy = new LockFairnessTracker();
     copy.held.putAll(held);
@@ -136,6 +140,7 @@ public final class LockFairnessTracker {
       if (configuration.schedulesLocks()) {
         claims.add(new KeyClaim(waiter, owner, time, time, firstOf(wanted)));
       } else {
+        barred.clear();
         cooling.add(
             new Hold(
                 holder, time.plusMillis(StarvationDetector.BAR_MILLIS), 0, 0, firstOf(wanted)));
@@ -170,6 +175,7 @@ public final class LockFairnessTracker {
   }
 
   void expire(Timestamp time) {
+    barred.clear();
     starvation.expire(time);
     obstructions.expire(time);
     claims.removeIf(claim -> claim.hasExpired(time));
@@ -186,7 +192,16 @@ public final class LockFairnessTracker {
   }
 
   /// The keys that a member may not lock at present.
-  List<KeyRange> barredKeys(int member, Timestamp time) {
+  BarredKeys barredKeys(int member, Timestamp time) {
+    return barred.compute(
+        member,
+        (_, known) ->
+            known != null && known.time().equals(time)
+                ? known
+                : new BarredKeys(time, slowOrCoolingKeys(member, time)));
+  }
+
+  private List<KeyRange> slowOrCoolingKeys(int member, Timestamp time) {
     return Stream.concat(slow(time), cooling.stream().filter(hold -> hold.time.isAfter(time)))
         .filter(hold -> hold.member() == member)
         .flatMap(hold -> hold.keys.stream())

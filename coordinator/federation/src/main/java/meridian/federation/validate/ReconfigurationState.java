@@ -31,6 +31,7 @@ public final class ReconfigurationState {
 
   private final SortedMap<Integer, Pending> pending = new TreeMap<>();
   private final SortedMap<NodeId, KeyChange> keyChanges = new TreeMap<>();
+  private ShardActivity activity = new ShardActivity();
   private int approved;
   private int highestFormerNumber;
 
@@ -38,6 +39,7 @@ public final class ReconfigurationState {
     var copy = new ReconfigurationState();
     copy.pending.putAll(pending);
     copy.keyChanges.putAll(keyChanges);
+    copy.activity = activity.copy();
     copy.approved = approved;
     copy.highestFormerNumber = highestFormerNumber;
     return copy;
@@ -55,6 +57,10 @@ public final class ReconfigurationState {
     return new TreeMap<>(pending);
   }
 
+  public ShardActivity activity() {
+    return activity;
+  }
+
   /// The highest number that an organization has ever had.
   public int highestNumber(Configuration current) {
     return current.organizations().mapToInt(Member::number).reduce(highestFormerNumber, Math::max);
@@ -70,16 +76,19 @@ public final class ReconfigurationState {
                   Optional.ofNullable(pending.get(approval.member())).map(Pending::issued),
                   time);
       case Rekey rekey ->
-          isFresh(
-                  rekey.issued(),
-                  Optional.ofNullable(keyChanges.get(rekey.server())).map(KeyChange::issued),
-                  time)
-              && current
-                  .memberOf(rekey.server())
-                  .filter(member -> mayRekey(member, time))
-                  .isPresent();
+          isDue(rekey, current, time)
+              && activity.unconfirmed(rekey.server(), current, time).isEmpty();
       case ProvenConfiguration proven -> proven.configuration().number() == current.number() + 1;
     };
+  }
+
+  /// Whether a key change waits at most for its server's shards.
+  public boolean isDue(Rekey rekey, Configuration current, Timestamp time) {
+    return isFresh(
+            rekey.issued(),
+            Optional.ofNullable(keyChanges.get(rekey.server())).map(KeyChange::issued),
+            time)
+        && current.memberOf(rekey.server()).filter(member -> mayRekey(member, time)).isPresent();
   }
 
   /// Whether `issued` is after the previous change and not too far in the future, where it would
@@ -102,6 +111,7 @@ public final class ReconfigurationState {
       case Approval approval -> count(approval, current);
       case Rekey rekey -> {
         keyChanges.put(rekey.server(), new KeyChange(rekey.issued(), time));
+        activity.configurationChanged();
         yield Optional.of(rekey.applyTo(current));
       }
       case ProvenConfiguration proven -> Optional.of(proven.configuration());
@@ -117,12 +127,13 @@ public final class ReconfigurationState {
       return Optional.empty();
     }
     pending.clear();
+    activity.configurationChanged();
     approved = current.number() + 1;
     highestFormerNumber = highestNumber(current);
     return Optional.of(ConfigurationProposals.enact(current, approval.proposal()));
   }
 
-  static ReconfigurationState read(Decoder in) {
+  static ReconfigurationState read(Decoder in, Configuration current) {
     var governance = new ReconfigurationState();
     governance.approved = in.i32();
     governance.highestFormerNumber = in.u8();
@@ -133,14 +144,20 @@ public final class ReconfigurationState {
       governance.keyChanges.put(
           new NodeId(in.u63()), new KeyChange(in.timestamp(), in.timestamp()));
     }
+    if (current.guardsKeyChanges()) {
+      governance.activity = ShardActivity.read(in);
+    }
     return governance;
   }
 
-  void write(Encoder out) {
+  void write(Encoder out, Configuration current) {
     out.i32(approved).u8(highestFormerNumber).i32(pending.size());
     pending.forEach((member, vote) -> out.u8(member).hash(vote.proposal).timestamp(vote.issued));
     out.i32(keyChanges.size());
     keyChanges.forEach(
         (server, last) -> out.i64(server.number()).timestamp(last.issued).timestamp(last.logged));
+    if (current.guardsKeyChanges()) {
+      activity.write(out);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package meridian.federation.validate;
 
+import meridian.federation.block.Header;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -140,6 +141,8 @@ final class SpeculativeState {
       }
       case PeerSubmission submission -> receive(submission, entry);
       case Announcement _ -> throw new IllegalArgumentException("an announcement is no submission");
+      case Submission.Settled settled when tracksActivity() ->
+          governance.activity().report(settled.proof().header());
       case Submission.Settled settled -> retention.report(settled.proof().header());
       case ConfigurationChange change ->
           next = governance.execute(change, admission.committee().configuration(), time);
@@ -436,6 +439,17 @@ final class SpeculativeState {
 
   WorkMeter work() {
     return work;
+  }
+
+  /// Whether the certified header of another shard tells this one something new.
+  boolean accepts(Header other) {
+    return tracksActivity()
+        ? governance.activity().accepts(other, configuration(), time)
+        : retention.advancesSettlement(other);
+  }
+
+  private boolean tracksActivity() {
+    return shard().equals(ShardId.DIRECTORY) && configuration().guardsKeyChanges();
   }
 
   boolean accepts(ConfigurationChange change) {

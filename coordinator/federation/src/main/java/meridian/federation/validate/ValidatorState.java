@@ -49,7 +49,7 @@ public record ValidatorState(
         Configuration.read(in),
         Retention.read(in),
         LockFairnessTracker.read(in),
-        ReconfigurationState.read(in),
+        ReconfigurationState.read(in, head.configuration()),
         managesSpace ? QuotaUsage.read(in) : new QuotaUsage(),
         managesSpace ? PruningConsent.read(in) : PruningConsent.NONE,
         head.configuration().peers().isEmpty() ? new Channels() : Channels.read(in));
@@ -60,7 +60,7 @@ public record ValidatorState(
     previous.write(out);
     retention.write(out);
     locks.write(out);
-    governance.write(out);
+    governance.write(out, head.configuration());
     if (head.configuration().managesSpace()) {
       usage.write(out);
       pruning.write(out);

@@ -42,8 +42,7 @@ final class VerdictRules {
                   .filter(decide::equals)
                   .isPresent());
       case Submission.Fence fence -> ofFence(fence.cause(), tip);
-      case Submission.Settled settled ->
-          readyIf(tip.retention().advancesSettlement(settled.proof().header()));
+      case Submission.Settled settled -> readyIf(tip.accepts(settled.proof().header()));
       case PeerSubmission ofPeer -> readyIf(tip.arrivals().accepts(ofPeer));
       case Announcement _ -> Eligibility.OBSOLETE;
       case ConfigurationChange change ->

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import meridian.entry.Decision;
 import meridian.federation.entry.MemberTxnIds;
 import meridian.model.AbortReason;
@@ -197,26 +196,31 @@ final class VoteEvaluator {
   /// reported as a lock conflict, since after an overload error coordinators would refuse writes to
   /// the whole shard.
   private Optional<AbortReason> coolingOff(int member) {
-    List<KeyRange> barred =
-        Stream.concat(
-                tip.locks().barredKeys(member, tip.time()).stream(),
-                tip.locks().claimedKeys(member, tip.time(), tip.configuration()))
-            .toList();
-    if (barred.isEmpty()) {
-      return Optional.empty();
-    }
-    tip.work().add(barred.size());
-    RangeMaxima<Boolean> wanted = new RangeMaxima<>(false);
-    part.keys().forEach(keys -> wanted.raise(keys, true));
-    return barred.stream()
-        .filter(wanted::overlaps)
-        .findFirst()
+    BarredKeys barred = tip.locks().barredKeys(member, tip.time());
+    List<KeyRange> claimed =
+        tip.locks().claimedKeys(member, tip.time(), tip.configuration()).toList();
+    List<KeyRange> remaining = barred.remainingFor(part);
+    List<KeyRange> charged = tip.configuration().indexesBarredKeys() ? remaining : barred.all();
+    tip.work().add((long) charged.size() + claimed.size());
+    return barred
+        .lookUp(part)
+        .or(() -> firstOverlap(remaining))
+        .or(() -> firstOverlap(claimed))
         .map(
-            keys ->
+            key ->
                 AbortReason.at(
                     AbortReason.Kind.LOCK_CONFLICT,
-                    keys.start(),
+                    key,
                     "the member has recently locked this key for over a second: retry later"));
+  }
+
+  private Optional<Key> firstOverlap(List<KeyRange> ranges) {
+    if (ranges.isEmpty()) {
+      return Optional.empty();
+    }
+    RangeMaxima<Boolean> wanted = new RangeMaxima<>(false);
+    part.keys().forEach(keys -> wanted.raise(keys, true));
+    return ranges.stream().filter(wanted::overlaps).map(KeyRange::start).findFirst();
   }
 
   /// Refuses a restricted member's part outside the common window (rule Z8).

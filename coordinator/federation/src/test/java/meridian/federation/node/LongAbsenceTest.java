@@ -1,5 +1,6 @@
 package meridian.federation.node;
 
+import meridian.node.Envelope;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -133,11 +134,45 @@ class LongAbsenceTest extends MembershipSchedules {
   }
 
   @Test
-  void aDepartingMemberLearnsFromANewcomerThatItsShardHasHalted() {
+  void aShardResumesThroughPeerPortsAfterOneReplacement() {
     haltWithPeerPorts();
     Configuration current = replace(5, 1, 3, 4, 5);
     resumeWithout(4, current, 2);
     assertServes(5);
+  }
+
+  /// Server 2 distrusts the retired key of server 4, and the shard needs both of them. Beside the
+  /// silent server 3, a quorum of the newest members includes the newcomer 5.
+  @Test
+  void aDepartingMemberLearnsFromANewcomerThatItsShardHasHalted() {
+    haltWithPeerPorts();
+    replace(5, 1, 3, 4, 5);
+    resumeWithout(3, replace(6, 1, 3, 5, 6), 2, 4);
+    long height = replica(1).appliedHeight();
+    List<PieceReply> withheld = new ArrayList<>();
+    federation
+        .world()
+        .network()
+        .tamper(
+            (from, to, message) -> {
+              if (from.number() == 5
+                  && to.number() == 2
+                  && message instanceof Envelope envelope
+                  && EnvelopeCodec.open(envelope)
+                      instanceof ReplicaMessage.StateReply(ShardId shard, PieceReply reply)
+                  && shard.equals(TestParts.S1)
+                  && reply.query() instanceof Query.StillBefore) {
+                withheld.add(reply);
+                return List.of();
+              }
+              return List.of(0L);
+            });
+    federation.run(45_000);
+    assertTrue(withheld.stream().anyMatch(reply -> !reply.isRefusal()), "5 never confirms the halt");
+    assertEquals(height, replica(1).appliedHeight());
+
+    federation.drop((_, _) -> false);
+    assertServes(6);
   }
 
   /// Only real peer ports show that a newcomer must connect to the member that it replaces. That

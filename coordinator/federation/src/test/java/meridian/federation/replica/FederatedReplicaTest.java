@@ -153,7 +153,8 @@ class FederatedReplicaTest {
               && relay.source().equals(S1)) {
             repeated.addAll(relay.receipts());
           }
-          return packet.message() instanceof ReplicaMessage.Relay;
+          return packet.message() instanceof ReplicaMessage.Relay relay
+              && !relay.receipts().isEmpty();
         };
     net.run(4_500);
     assertTrue(repeated.size() > 1);

@@ -1,5 +1,6 @@
 package meridian.federation.replica;
 
+import static meridian.federation.validate.TestParts.across;
 import static meridian.federation.validate.TestParts.BOTH;
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.S2;
@@ -41,7 +42,8 @@ class ReceiptBacklogTest {
               && relay.source().equals(S1)) {
             relayed.addAll(relay.receipts());
           }
-          return packet.message() instanceof ReplicaMessage.Relay;
+          return packet.message() instanceof ReplicaMessage.Relay relay
+              && !relay.receipts().isEmpty();
         };
     for (int i = 0; i < transactions; i++) {
       TxnId txn = net.id(1);
@@ -67,6 +69,44 @@ class ReceiptBacklogTest {
     net.run(1_500);
     net.assertEverywhere(1, S1, "a" + (TRANSACTIONS - 1));
     net.assertEverywhere(1, S2, "z0");
+  }
+
+  /// Rule Z13: all receipts have arrived, but shard 1 cannot commit the decision.
+  @Test
+  void aDecisionThatWaitsForItsBlockNeedsNoFurtherReceipts() {
+    TxnId txn = net.id(1);
+    net.submit(across(txn, S1));
+    net.run(50);
+    net.drops =
+        packet ->
+            packet.message() instanceof ReplicaMessage.Consensus other && other.shard().equals(S1);
+    net.submit(across(txn, S2));
+    net.run(500);
+    assertEquals(List.of(), repetitionsDuring(2_500));
+    assertEquals(1, net.replica(1, S1).state().prepared().size());
+  }
+
+  /// Rule Z13: shard 2 cannot use the receipt before it has voted, or may fence.
+  @Test
+  void aReceiptIsRepeatedUnaskedOnlyForAFence() {
+    net.submit(across(net.id(1), S1));
+    net.run(500);
+    assertEquals(
+        List.of(),
+        repetitionsDuring(3_000).stream().flatMap(relay -> relay.receipts().stream()).toList());
+    net.run(4_000);
+    net.assertEverywhere(0, S1, "a");
+  }
+
+  private List<ReplicaMessage.Relay> repetitionsDuring(long millis) {
+    net.delivered.clear();
+    net.run(millis);
+    return net.delivered.stream()
+        .map(TestReplicas.Packet::message)
+        .filter(ReplicaMessage.Relay.class::isInstance)
+        .map(ReplicaMessage.Relay.class::cast)
+        .filter(relay -> !(relay.wanted().isEmpty() && relay.receipts().isEmpty()))
+        .toList();
   }
 
   @Test

@@ -1,5 +1,9 @@
 package meridian.federation.replica;
 
+import static meridian.federation.validate.TestParts.local;
+import meridian.model.Write;
+import java.util.Random;
+import meridian.model.KeyRange;
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.increment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,7 +41,7 @@ class SnapshotHorizonTest {
     pass(20, true);
     assertKept();
     pass(6, false);
-    assertTrue(snapshot.isBefore(site.replica.horizon()));
+    assertTrue(snapshot.isBefore(site.replica.horizon(KeyRange.point(A))));
     assertEquals(Optional.empty(), site.replica.state().versions().asOf(A, snapshot));
   }
 
@@ -95,7 +99,35 @@ class SnapshotHorizonTest {
     pass(20, true);
     net.skip(25 * 3_600_000L);
     pass(5, true);
-    assertTrue(snapshot.isBefore(site.replica.horizon()));
+    assertTrue(snapshot.isBefore(site.replica.horizon(KeyRange.point(A))));
+  }
+
+  /// Rule D22: the peers have collected the snapshot, so only the damaged key loses it.
+  @Test
+  void aRepairKeepsTheSnapshotOfAllOtherKeys() {
+    Key damaged = Key.utf8("a0");
+    Key later = Key.utf8("a1");
+    for (int round = 0; round < 2; round++) {
+      snapshot = round == 0 ? snapshot : site.replica.state().ctsMax();
+      for (Key key : List.of(A, damaged, later)) {
+        net.submit(local(net.id(1), List.of(), new Write.Put(key, Value.number(round + 1))));
+      }
+      net.run(50);
+    }
+    pass(20, true);
+    assertTrue(site.disk.corruptVersion(S1, damaged, new Random(1)));
+    pass(4, true);
+    assertEquals(List.of(), site.disk.findDamage());
+
+    for (int restarts = 0; restarts < 2; restarts++) {
+      assertKept();
+      assertFalse(snapshot.isBefore(site.replica.horizon(KeyRange.point(later))));
+      assertEquals(
+          Optional.of(Value.number(1)),
+          site.replica.state().versions().asOf(later, snapshot).flatMap(Version::value));
+      assertTrue(snapshot.isBefore(site.replica.horizon(KeyRange.point(damaged))));
+      site.restart();
+    }
   }
 
   private void count() {
@@ -115,7 +147,7 @@ class SnapshotHorizonTest {
 
   private void assertKept() {
     assertTrue(snapshot.isBefore(site.replica.state().horizon()));
-    assertFalse(snapshot.isBefore(site.replica.horizon()));
+    assertFalse(snapshot.isBefore(site.replica.horizon(KeyRange.point(A))));
     assertEquals(
         Optional.of(Value.number(1)),
         site.replica.state().versions().asOf(A, snapshot).flatMap(Version::value));

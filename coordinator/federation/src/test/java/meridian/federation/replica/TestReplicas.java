@@ -152,7 +152,8 @@ final class TestReplicas {
   }
 
   void send(Packet packet) {
-    if (!drops.test(packet) && 4 * packet.message.shard().number() <= sites.size()) {
+    int shard = packet.message.shard().number();
+    if (!drops.test(packet) && 0 < shard && 4 * shard <= sites.size()) {
       network.add(forges.apply(packet));
     }
   }

@@ -1,5 +1,8 @@
 package meridian.federation.validate;
 
+import java.util.stream.IntStream;
+import meridian.model.KeyRange;
+import meridian.model.Observed;
 import static meridian.federation.validate.TestParts.BOTH;
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.S2;
@@ -172,6 +175,36 @@ class CrossShardTest {
     assertEquals(
         new Decision.Abort(AbortReason.heldBy(Key.utf8("a"), other)),
         one.vote(across(one.id(1), S1)));
+  }
+
+  /// Rule Z14. Under earlier rules, the work of a block must stay as it was.
+  @Test
+  void slowLocksDoNotFillABlockWithWork() {
+    for (int rules = 2; rules <= 3; rules++) {
+      var chain = new TestChain(TestParts.CONFIGURATION.withRules(rules), S1);
+      List<Write> many =
+          IntStream.range(1_000, 3_000).<Write>mapToObj(i -> new Write.Add(Key.utf8("a" + i), 1)).toList();
+      chain.vote(part(chain.id(1), S1, BOTH, List.of(), many));
+      chain.after(1_100);
+      BlockBuilder block = chain.leader.begin(chain.time);
+      for (int i = 0; i < 100; i++) {
+        Write write = new Write.Add(Key.utf8("ab" + i), 1);
+        block.add(signed(part(chain.id(1), S1, BOTH, List.of(), List.of(write))));
+      }
+      assertEquals(rules == 2, block.isFull());
+    }
+  }
+
+  @Test
+  void aBarredKeyCannotBeLockedAsPartOfARange() {
+    one.vote(across(txn, S1));
+    one.after(3_000);
+    one.commit(decide(two.receipt(signed(across(txn, S2)))));
+    List<Observed> range = List.of(new Observed(KeyRange.prefix(Key.utf8("a")), one.leader.state().slot()));
+    assertEquals(
+        AbortReason.Kind.LOCK_CONFLICT, one.refusal(part(one.id(1), S1, BOTH, range, List.of())));
+    one.after(3_000);
+    assertInstanceOf(Decision.Commit.class, one.vote(part(one.id(1), S1, BOTH, range, List.of())));
   }
 
   @Test

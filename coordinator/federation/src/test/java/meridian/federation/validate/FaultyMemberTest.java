@@ -60,9 +60,9 @@ class FaultyMemberTest {
       one.vote(increment(one.id(1), "a"));
       LockFairnessTracker locks = one.follower.applied().locks();
       assertEquals(
-          locks.barredKeys(4, one.time),
+          locks.barredKeys(4, one.time).all(),
           Decoder.decode(Encoder.encode(locks::write), LockFairnessTracker::read)
-              .barredKeys(4, one.time));
+              .barredKeys(4, one.time).all());
     }
     assertEquals(2, TestParts.number(one.follower.state(), "a"));
     one.after(3_000);

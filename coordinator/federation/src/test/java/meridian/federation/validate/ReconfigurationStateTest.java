@@ -152,6 +152,31 @@ class ReconfigurationStateTest {
   }
 
   @Test
+  void aKeyChangeNeedsRecentBlocksOfTheCurrentKeys() {
+    Configuration rules = CONFIGURATION.withRules(3);
+    var directory = new TestChain(rules, ShardId.DIRECTORY);
+    var one = new TestChain(rules, TestParts.S1);
+    var two = new TestChain(rules, TestParts.S2);
+    directory.commit(new Submission.Settled(one.commit().proof()));
+    directory.assertRejected(rekey(1, 11));
+    directory.commit(new Submission.Settled(two.commit().proof()));
+    directory.after(30_000);
+    directory.assertRejected(rekey(1, 11));
+
+    directory.commit(new Submission.Settled(one.after(30_000).proof()));
+    directory.assertRejected(new Submission.Settled(one.after(1).proof()));
+    directory.commit(new Submission.Settled(two.after(30_000).proof()));
+    ValidatorState stored = directory.follower.applied();
+    assertTrue(
+        Decoder.decode(Encoder.encode(stored::write), ValidatorState::read)
+            .governance()
+            .accepts(rekey(1, 11), rules, directory.time));
+    directory.commit(rekey(1, 11));
+    directory.assertRejected(rekey(2, 12));
+    directory.assertRejected(new Submission.Settled(one.after(0).proof()));
+  }
+
+  @Test
   void aChangeEndsItsBlock() {
     chain.assertRejected(rekey(1, 11), rekey(2, 12));
   }
