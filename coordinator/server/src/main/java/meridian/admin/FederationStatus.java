@@ -73,9 +73,18 @@ public record FederationStatus(
       boolean voting,
       Optional<Long> firstHeight,
       Optional<Long> prunableBelow,
- Optional<Integer> configuration) {
+      Optional<Integer> configuration) {
     public Shard(int shard, long view, String leader, long height, long lag, boolean voting) {
-      this(shard, view, leader, height, lag, voting, Optional.empty(), Optional.empty(), Optional.empty());
+      this(
+          shard,
+          view,
+          leader,
+          height,
+          lag,
+          voting,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
     }
   }
 
@@ -89,6 +98,8 @@ public record FederationStatus(
   /// @param sent how many messages it has acknowledged
   /// @param usedBytes what the peer has added to the chain today
   /// @param state `removed`, or how many of its servers the reporting server reaches
+  /// @param answered whether it has ever answered, after which no other federation can take its
+  ///   name
   public record Peer(
       String name,
       String federation,
@@ -98,7 +109,8 @@ public record FederationStatus(
       long received,
       long usedBytes,
       Optional<Long> quotaBytes,
-      String state) {}
+      String state,
+      boolean answered) {}
 
   /// Proof that a server has signed two blocks for one height.
   ///

@@ -20,6 +20,7 @@ import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.ConfigurationProposals;
 import meridian.federation.membership.Member;
+import meridian.federation.membership.PeerFederation;
 import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.SigningDomain;
 import meridian.ledger.format.Decoder;
@@ -70,10 +71,8 @@ final class ApproveCommand extends FederationSubcommand {
       ConfigurationDiff.between(approved, proposal).forEach(this::note);
       noteIgnoredKeys(wanted, proposal);
       try {
-        for (String peer : proposal.peers().ids().keySet()) {
-          if (!approved.peers().ids().containsKey(peer)) {
-            new NewPeerCheck(approved, member, server).run(peer);
-          }
+        for (PeerFederation peer : proposal.peers().current()) {
+          new NewPeerCheck(approved, member, server).run(peer.name(), peer.id());
         }
       } catch (MeridianException failure) {
         return fail(

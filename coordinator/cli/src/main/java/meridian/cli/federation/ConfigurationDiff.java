@@ -1,7 +1,9 @@
 package meridian.cli.federation;
 
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.config.ConfigSection;
@@ -12,6 +14,7 @@ import meridian.federation.membership.Server;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.model.Key;
+import meridian.model.PeerKeys;
 import meridian.model.Value;
 import meridian.net.HostPort;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -90,7 +93,28 @@ final class ConfigurationDiff {
   }
 
   private static void describeRights(String title, List<Key> writable, Set<String> facts) {
-    writable.forEach(prefix -> facts.add(title + " writes " + keysUnder(prefix)));
+    writable.forEach(prefix -> facts.add(title + " " + rightTo(prefix)));
+  }
+
+  private static String rightTo(Key prefix) {
+    return PeerKeys.peerOf(prefix)
+        .flatMap(
+            peer ->
+                messages("sends", peer, PeerKeys.outgoing(peer, Key.EMPTY), prefix)
+                    .or(
+                        () ->
+                            messages(
+                                "consumes", peer, PeerKeys.consumable(peer, Key.EMPTY), prefix)))
+        .orElseGet(() -> "writes " + keysUnder(prefix));
+  }
+
+  /// Describes a right to a peer's messages as a cluster file states it.
+  private static Optional<String> messages(String verb, String peer, Key box, Key prefix) {
+    if (!prefix.startsWith(box)) {
+      return Optional.empty();
+    }
+    Key name = Key.wrap(Arrays.copyOfRange(prefix.toByteArray(), box.size(), prefix.size()));
+    return Optional.of(verb + " " + peer + "/" + (name.isEmpty() ? "" : name));
   }
 
   private static String keysUnder(Key prefix) {

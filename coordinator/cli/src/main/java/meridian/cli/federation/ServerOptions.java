@@ -1,16 +1,15 @@
 package meridian.cli.federation;
 
-import meridian.net.HostPort;
-import meridian.federation.membership.Server;
-import meridian.admin.Routes;
-import meridian.admin.FederationStatus;
-import meridian.admin.AdminException;
-import java.util.List;
 import java.nio.file.Path;
+import meridian.admin.AdminException;
+import meridian.admin.FederationStatus;
+import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.federation.membership.Server;
+import meridian.net.HostPort;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine.Option;
 
@@ -44,20 +43,18 @@ final class ServerOptions implements NewPeerCheck.Access {
   }
 
   @Override
-  public List<FederationStatus.Shard> shards() throws AdminException, InterruptedException {
-    return shardsAt(at);
+  public FederationStatus status() throws AdminException, InterruptedException {
+    return statusAt(at);
   }
 
   @Override
-  public List<FederationStatus.Shard> shardsOf(Server other)
-      throws AdminException, InterruptedException {
-    return shardsAt(new HostPort(other.host(), other.port()).toString());
+  public FederationStatus statusOf(Server other) throws AdminException, InterruptedException {
+    return statusAt(new HostPort(other.host(), other.port()).toString());
   }
 
-  private List<FederationStatus.Shard> shardsAt(String address)
-      throws AdminException, InterruptedException {
+  private FederationStatus statusAt(String address) throws AdminException, InterruptedException {
     try (AdminClient client = AdminClient.of(address, tls)) {
-      return client.send(Routes.FEDERATION).shards();
+      return client.send(Routes.FEDERATION);
     }
   }
 }

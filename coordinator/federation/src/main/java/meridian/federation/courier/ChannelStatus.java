@@ -2,7 +2,6 @@ package meridian.federation.courier;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import meridian.federation.block.ChainHead;
 import meridian.federation.membership.PeerFederation;
@@ -24,6 +23,7 @@ public record ChannelStatus(
     Hash id,
     Roster peer,
     boolean isCurrent,
+    boolean hasAnswered,
     int backlog,
     long sent,
     long received,
@@ -44,9 +44,10 @@ public record ChannelStatus(
     Peers peers = head.configuration().peers();
     String name = channel.peer().cluster();
     return new ChannelStatus(
-        Objects.requireNonNull(peers.ids().get(name)),
+        channel.id(),
         channel.peer(),
-        peers.named(name).isPresent(),
+        peers.named(name).filter(peer -> peer.id().equals(channel.id())).isPresent(),
+        channel.isBound(),
         channel.outbox().backlog(),
         channel.outbox().acknowledged(),
         channel.heard().received(),

@@ -20,6 +20,7 @@ import meridian.federation.sending.Channel;
 import meridian.federation.sending.Pairing;
 import meridian.federation.validate.ValidatorState;
 import meridian.ledger.format.Encoder;
+import meridian.ledger.format.Hash;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -48,7 +49,7 @@ public final class Courier {
   /// The newest parcel for each peer that the transport has not taken.
   private final Map<String, Parcel> outgoing = new TreeMap<>();
 
-  private final Map<String, Reception> receptions = new TreeMap<>();
+  private final Map<Hash, Reception> receptions = new LinkedHashMap<>();
   private final Map<PeerAddress, Long> mutedUntilMicros = new LinkedHashMap<>();
   private long rejected;
 
@@ -120,7 +121,7 @@ public final class Courier {
       for (PeerFederation peer : state.head().configuration().peers().current()) {
         state
             .channels()
-            .of(peer.name())
+            .of(peer)
             .filter(_ -> replica.isAvailable())
             .ifPresent(channel -> action.run(replica, peer, channel));
       }
@@ -128,7 +129,7 @@ public final class Courier {
   }
 
   private Reception receptionOf(PeerFederation peer) {
-    return receptions.computeIfAbsent(peer.name(), _ -> new Reception());
+    return receptions.computeIfAbsent(peer.id(), _ -> new Reception());
   }
 
   private void ship(FederatedReplica replica, PeerFederation peer, Channel channel) {

@@ -233,13 +233,22 @@ public final class FederationRoutes {
         channel.received(),
         channel.usedBytes(),
         channel.quotaBytes(),
-        channel.isCurrent() ? state : "removed");
+        channel.isCurrent() ? state : "removed",
+        channel.hasAnswered());
   }
 
   private List<String> warnings(FederatedView view) {
     List<String> warnings = new ArrayList<>(view.slowLeaders());
     view.locks().forEach(locks -> locks.warning().ifPresent(warnings::add));
     view.quotas().forEach(quota -> quota.warning().ifPresent(warnings::add));
+    view.channels().stream()
+        .filter(channel -> channel.isCurrent() && !channel.hasAnswered())
+        .forEach(
+            channel ->
+                warnings.add(
+                    "the peer %s has not answered yet: check that it has approved this federation, and that its status shows the id %s"
+                        .formatted(
+                            channel.peer().cluster(), channel.id().toString().substring(0, 16))));
     view.channels().stream()
         .filter(ChannelStatus::hasUsedQuota)
         .forEach(

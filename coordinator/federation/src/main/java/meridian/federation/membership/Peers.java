@@ -17,8 +17,7 @@ import meridian.model.PeerKeys;
 
 /// The federations with which a federation exchanges messages, or once did.
 ///
-/// @param former the id of each removed peer, by name. Its messages stay under that name, so no
-///   other federation may take it (rule Z29)
+/// @param former the id of each removed peer, by name. Its messages stay under that name (rule Z29)
 public record Peers(List<PeerFederation> current, SortedMap<String, Hash> former) {
   public static final Peers NONE = new Peers(List.of());
 
@@ -63,17 +62,9 @@ public record Peers(List<PeerFederation> current, SortedMap<String, Hash> former
   }
 
   /// Returns the peers after a change to `next`.
-  ///
-  /// @throws InvalidChain if a name would pass to another federation
   Peers replacedBy(List<PeerFederation> next) {
     SortedMap<String, Hash> left = ids();
-    for (PeerFederation peer : next) {
-      Hash known = left.remove(peer.name());
-      CodecSupport.require(
-          known == null || known.equals(peer.id()),
-          "the name %s belongs to another peer: use that peer's original cluster file"
-              .formatted(peer.name()));
-    }
+    next.forEach(peer -> left.remove(peer.name()));
     return new Peers(next, left);
   }
 

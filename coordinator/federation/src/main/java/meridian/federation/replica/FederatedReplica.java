@@ -1,6 +1,5 @@
 package meridian.federation.replica;
 
-import meridian.model.KeyRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -33,6 +32,7 @@ import meridian.federation.validate.Validator;
 import meridian.federation.validate.ValidatorState;
 import meridian.ledger.format.Signer;
 import meridian.model.AbortReason;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -500,7 +500,8 @@ public final class FederatedReplica {
     running.own().keep(snapshot, now);
   }
 
-  /// Returns the oldest timestamp at which these keys can be read. It trails the chain's (rule D19).
+  /// Returns the oldest timestamp at which these keys can be read. It trails the chain's (rule
+  /// D19).
   public Timestamp horizon(KeyRange keys) {
     return running.horizon().oldestReadable(keys);
   }

@@ -1,6 +1,5 @@
 package meridian.federation.replica;
 
-import meridian.storage.ShardMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +23,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.node.Now;
+import meridian.storage.ShardMetadata;
 
 /// Exchanges certified votes (receipts) with other shards, so that no transaction stays undecided
 /// (rule Z3). It uses cluster-sending (Hellings and Sadoghi): instead of broadcasting, a replica

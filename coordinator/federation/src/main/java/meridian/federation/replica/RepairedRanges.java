@@ -2,13 +2,13 @@ package meridian.federation.replica;
 
 import java.util.ArrayList;
 import java.util.List;
+import meridian.ledger.format.Decoder;
+import meridian.ledger.format.Encoder;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.storage.records.BufferedRecords;
 import meridian.storage.records.RecordTable;
-import meridian.ledger.format.Decoder;
-import meridian.ledger.format.Encoder;
 
 /// The keys whose old versions this replica has lost to damage. Peers supply only the versions that
 /// the chain keeps, so each repaired range has a horizon of its own (rule D22).

@@ -1,6 +1,5 @@
 package meridian.federation.replica;
 
-import meridian.federation.validate.ReconfigurationState;
 import java.util.List;
 import java.util.Optional;
 import meridian.entry.LogEntry;
@@ -23,6 +22,7 @@ import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.StateServer;
 import meridian.federation.validate.BlockEffects;
 import meridian.federation.validate.Eligibility;
+import meridian.federation.validate.ReconfigurationState;
 import meridian.federation.validate.Validator;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;

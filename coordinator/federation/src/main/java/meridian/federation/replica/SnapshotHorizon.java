@@ -1,11 +1,11 @@
 package meridian.federation.replica;
 
-import meridian.model.KeyRange;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.node.Now;

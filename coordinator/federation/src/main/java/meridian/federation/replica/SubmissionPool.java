@@ -1,7 +1,5 @@
 package meridian.federation.replica;
 
-import meridian.federation.entry.MemberTxnIds;
-import meridian.model.TxnId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.federation.block.Header;
+import meridian.federation.entry.MemberTxnIds;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
@@ -24,6 +23,7 @@ import meridian.ledger.format.InvalidChain;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.node.Now;

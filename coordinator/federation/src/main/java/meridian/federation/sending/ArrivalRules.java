@@ -2,6 +2,7 @@ package meridian.federation.sending;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 import meridian.entry.Decision;
 import meridian.federation.entry.Announcement;
 import meridian.federation.entry.Arrival;
@@ -24,6 +25,9 @@ import meridian.validation.VoteTimestamps;
 
 /// Decides whether an authentic submission of a peer may follow a block, and what it changes.
 public record ArrivalRules(Configuration configuration, Channels channels, Timestamp time) {
+  /// Lets a peer without quota still change its keys, and have its batches acknowledged again.
+  static final long RESERVE_BYTES = 16L * 1024 * 1024;
+
   /// Whether a block may include the submission now.
   public boolean accepts(PeerSubmission submission) {
     Optional<Channel> channel =
@@ -31,11 +35,11 @@ public record ArrivalRules(Configuration configuration, Channels channels, Times
             .peers()
             .named(submission.peer())
             .filter(peer -> peer.id().equals(submission.source()))
-            .flatMap(peer -> channels.of(peer.name()))
+            .flatMap(channels::of)
             .filter(known -> known.peer().signers().equals(submission.signers()));
     return channel.isPresent()
         && switch (submission) {
-          case PeerConfiguration _ -> hasQuota(channel.get());
+          case PeerConfiguration _ -> isWithin(RESERVE_BYTES, channel.get());
           case Arrival arrival -> accepts(arrival, channel.get());
         };
   }
@@ -48,14 +52,17 @@ public record ArrivalRules(Configuration configuration, Channels channels, Times
         && arrival.messages().isEmpty() != takesBatch(announced, channel)
         && arrival.acknowledged().equals(acknowledgedBy(announced, channel))
         // This federation's own members have paid for what an acknowledgement deletes.
-        && (hasQuota(channel) || !arrival.acknowledged().isEmpty());
+        && (!arrival.acknowledged().isEmpty()
+            || isWithin(continuesInbox(announced, channel) ? 0 : RESERVE_BYTES, channel));
+  }
+
+  private boolean takesBatch(Announcement announced, Channel channel) {
+    return continuesInbox(announced, channel) && isWithin(0, channel);
   }
 
   /// Whether the announced batch is the next one of the inbox (rule Z26).
-  private boolean takesBatch(Announcement announced, Channel channel) {
-    return announced.count() > 0
-        && announced.first() == channel.heard().received() + 1
-        && hasQuota(channel);
+  private static boolean continuesInbox(Announcement announced, Channel channel) {
+    return announced.count() > 0 && announced.first() == channel.heard().received() + 1;
   }
 
   private static List<Key> acknowledgedBy(Announcement announced, Channel channel) {
@@ -65,13 +72,13 @@ public record ArrivalRules(Configuration configuration, Channels channels, Times
         : List.of();
   }
 
-  /// Whether the peer has not used its quota (rule Z28).
-  public boolean hasQuota(Channel channel) {
+  /// Whether the peer has not used its quota, and this much more (rule Z28).
+  private boolean isWithin(long extraBytes, Channel channel) {
     return configuration
         .peers()
         .named(channel.peer().cluster())
         .flatMap(PeerFederation::quota)
-        .filter(quota -> channel.usedBytes(time) >= quota)
+        .filter(quota -> channel.usedBytes(time) - extraBytes >= quota)
         .isEmpty();
   }
 
@@ -126,13 +133,24 @@ public record ArrivalRules(Configuration configuration, Channels channels, Times
   /// Changes the channel for an accepted submission with its verdict.
   ///
   /// @param bytes what the submission adds to the chain
-  public void execute(PeerSubmission submission, Optional<Decision> verdict, long bytes) {
+  /// @param chargeMember charges bytes to the member with the given number
+  public void execute(
+      PeerSubmission submission,
+      Optional<Decision> verdict,
+      long bytes,
+      ObjLongConsumer<Integer> chargeMember) {
     Channel channel = channelOf(submission);
     if (verdict.orElse(null) instanceof Decision.Abort) {
       channel.obstructed(time);
       return;
     }
-    channel.charge(bytes, time);
+    long ownBytes = submission instanceof Arrival arrival ? acknowledgingBytes(arrival, bytes) : 0;
+    if (ownBytes > 0) {
+      List<Integer> senders = channel.outbox().batchSenders();
+      senders.forEach(
+          member -> chargeMember.accept(member, Math.ceilDiv(ownBytes, senders.size())));
+    }
+    channel.charge(bytes - ownBytes, time);
     switch (submission) {
       case PeerConfiguration change -> channel.follow(Roster.of(change.next().configuration()));
       case Arrival arrival ->
@@ -140,7 +158,18 @@ public record ArrivalRules(Configuration configuration, Channels channels, Times
     }
   }
 
+  /// Returns the part of an arrival that this federation's own messages have caused. If the peer
+  /// paid for it, one member could spend the peer's quota by sending (rule Z28).
+  private static long acknowledgingBytes(Arrival arrival, long bytes) {
+    if (arrival.acknowledged().isEmpty()) {
+      return 0;
+    }
+    return arrival.messages().isEmpty()
+        ? bytes
+        : arrival.acknowledged().stream().mapToLong(name -> Integer.BYTES + name.size()).sum();
+  }
+
   private Channel channelOf(PeerSubmission submission) {
-    return channels.of(submission.peer()).orElseThrow();
+    return configuration.peers().named(submission.peer()).flatMap(channels::of).orElseThrow();
   }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import meridian.federation.entry.Announcement;
 import meridian.federation.entry.Arrival;
 import meridian.federation.entry.PeerMessage;
+import meridian.federation.membership.PeerFederation;
 import meridian.federation.membership.Roster;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -55,6 +56,7 @@ public final class Channel {
   private record Usage(long day, long bytes) {}
 
   private final Outbox outbox;
+  private Hash id;
   private Roster peer;
   private Round round = new Round(0, 0, Timestamp.ZERO, 0);
   private Heard heard = new Heard(0, 0, 0, Timestamp.ZERO);
@@ -62,19 +64,39 @@ public final class Channel {
   private Usage usage = new Usage(0, 0);
   private boolean owesReply;
 
-  Channel(Roster peer, Outbox outbox) {
+  Channel(Hash id, Roster peer, Outbox outbox) {
+    this.id = id;
     this.peer = peer;
     this.outbox = outbox;
   }
 
   Channel copy() {
-    var copy = new Channel(peer, outbox.copy());
+    var copy = new Channel(id, peer, outbox.copy());
     copy.round = round;
     copy.heard = heard;
     copy.obstruction = obstruction;
     copy.usage = usage;
     copy.owesReply = owesReply;
     return copy;
+  }
+
+  /// The hash of the peer's first configuration.
+  public Hash id() {
+    return id;
+  }
+
+  /// Whether the peer has proven that it exists. The channel is then its own for good (rule Z29).
+  public boolean isBound() {
+    return heard.round > 0;
+  }
+
+  /// Follows what the members have agreed on for this peer's name: a later configuration (rule
+  /// Z25), or another federation in place of one that has never answered (rule Z34).
+  void adopt(PeerFederation agreed) {
+    if (id.equals(agreed.id()) ? agreed.trusted().number() > peer.number() : !isBound()) {
+      id = agreed.id();
+      follow(agreed.trusted());
+    }
   }
 
   /// The peer's newest configuration in this chain.
@@ -211,7 +233,7 @@ public final class Channel {
   }
 
   static Channel read(Decoder in) {
-    var channel = new Channel(Roster.read(in), Outbox.read(in));
+    var channel = new Channel(Hash.read(in), Roster.read(in), Outbox.read(in));
     channel.round = new Round(in.u63(), in.u63(), in.timestamp(), in.i32());
     channel.heard = new Heard(in.u63(), in.u63(), in.i32(), in.timestamp());
     channel.obstruction = new Obstruction(in.i32(), in.timestamp());
@@ -221,7 +243,7 @@ public final class Channel {
   }
 
   void write(Encoder out) {
-    peer.write(out);
+    peer.write(out.hash(id));
     outbox.write(out);
     out.i64(round.number).i64(round.height).timestamp(round.time).i32(round.repeats);
     out.i64(heard.round).i64(heard.received).i32(heard.followed).timestamp(heard.written);

@@ -26,22 +26,20 @@ public final class Channels {
     return copy;
   }
 
-  /// Adds a channel for each new peer of a configuration, and lets one that is behind skip to the
-  /// peer's configuration that the members trust (rule Z25).
+  /// Adds a channel for each new peer of a configuration, and updates those of the others.
   public void open(Configuration configuration, ShardId shard) {
     for (PeerFederation peer : configuration.peers().current()) {
       if (configuration.range(shard).covers(PeerKeys.of(peer.name()))) {
-        Channel channel =
-            byPeer.computeIfAbsent(peer.name(), _ -> new Channel(peer.trusted(), new Outbox()));
-        if (peer.trusted().number() > channel.peer().number()) {
-          channel.follow(peer.trusted());
-        }
+        byPeer
+            .computeIfAbsent(peer.name(), _ -> new Channel(peer.id(), peer.trusted(), new Outbox()))
+            .adopt(peer);
       }
     }
   }
 
-  public Optional<Channel> of(String peer) {
-    return Optional.ofNullable(byPeer.get(peer));
+  /// Returns a peer's channel; none if its name belongs to another federation (rule Z29).
+  public Optional<Channel> of(PeerFederation peer) {
+    return Optional.ofNullable(byPeer.get(peer.name())).filter(one -> one.id().equals(peer.id()));
   }
 
   /// The channels of current and former peers, in the order of their names.

@@ -76,6 +76,11 @@ public final class Outbox {
     return ready.stream().limit(count).map(Queued::name).toList();
   }
 
+  /// Returns the member of each announced message.
+  List<Integer> batchSenders() {
+    return ready.stream().limit(batchSize).map(Queued::member).toList();
+  }
+
   int batchSize() {
     return batchSize;
   }

@@ -80,6 +80,13 @@ public record OutboxRules(Configuration configuration, Channels channels, Timest
       return Optional.empty();
     }
     String peer = channel.peer().cluster();
+    if (configuration.peers().named(peer).flatMap(channels::of).isEmpty()) {
+      return refused(
+          AbortReason.Kind.INVALID,
+          keys.getFirst(),
+          "the name %s belongs to the federation %s: approve its original cluster file again"
+              .formatted(peer, channel.id()));
+    }
     int share = BACKLOG_MAX / configuration.members().size() / configuration.peers().ids().size();
     if (keys.size() > share) {
       return refused(
@@ -196,7 +203,7 @@ public record OutboxRules(Configuration configuration, Channels channels, Timest
     List<Announcement> due = new ArrayList<>();
     for (PeerFederation peer : configuration.peers().current()) {
       channels
-          .of(peer.name())
+          .of(peer)
           .flatMap(
               one -> one.dueAnnouncement(peer.id(), configuration.number(), time, tail::latest))
           .ifPresent(due::add);
@@ -208,7 +215,7 @@ public record OutboxRules(Configuration configuration, Channels channels, Timest
   public void announced(Announcement announcement, long height) {
     configuration.peers().current().stream()
         .filter(peer -> peer.id().equals(announcement.destination()))
-        .flatMap(peer -> channels.of(peer.name()).stream())
+        .flatMap(peer -> channels.of(peer).stream())
         .forEach(channel -> channel.announced(announcement, height, time));
   }
 }

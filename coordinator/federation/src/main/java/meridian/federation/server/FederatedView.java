@@ -83,6 +83,6 @@ public record FederatedView(
         agreement.isVoting(),
         Optional.of(replica.archive().firstHeight()),
         Optional.of(replica.archive().prunableBelow()),
- Optional.of(replica.validatorState().head().configuration().number()));
+        Optional.of(replica.validatorState().head().configuration().number()));
   }
 }

@@ -1,12 +1,12 @@
 package meridian.federation.transfer;
 
-import meridian.model.KeyRange;
-import java.util.function.Consumer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.federation.membership.Committee;
 import meridian.federation.transfer.StateTransfer.Progress;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -133,10 +133,11 @@ public final class RangeRepair extends StateRecovery {
           case Cursor.Keys keys ->
               new StateExtent.Versions(
                   new RowSpan(
-                      keys.position(),
-                      next instanceof Query.VersionRows to
-                          ? new RowPosition(to.from(), to.atMost())
-                          : RowPosition.END).intersect(RowSpan.of(damaged)));
+                          keys.position(),
+                          next instanceof Query.VersionRows to
+                              ? new RowPosition(to.from(), to.atMost())
+                              : RowPosition.END)
+                      .intersect(RowSpan.of(damaged)));
           case Cursor.Outcomes outcomes ->
               new StateExtent.Outcomes(
                   after(outcomes),
@@ -150,7 +151,9 @@ public final class RangeRepair extends StateRecovery {
     environment.flush(
         new StateFlush(
                 shard,
-                hasVersions ? piece.rows().stream().filter(row -> damaged.contains(row.key())).toList() : List.of(),
+                hasVersions
+                    ? piece.rows().stream().filter(row -> damaged.contains(row.key())).toList()
+                    : List.of(),
                 hasVersions ? List.of() : piece.outcomes(),
                 List.of(),
                 ManifestStore.withHorizonSlot(metadata, collected))

@@ -7,11 +7,11 @@ import meridian.federation.block.Header;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.ledger.format.Decoder;
+import meridian.ledger.format.Encoder;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.ledger.format.Decoder;
-import meridian.ledger.format.Encoder;
 
 /// When the other shards have last committed in the current configuration, as far as shard 0 has
 /// logged their certified headers. A halted shard needs a quorum of its old keys to resume, so no

@@ -1,6 +1,5 @@
 package meridian.federation.validate;
 
-import meridian.federation.block.Header;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -15,6 +14,7 @@ import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Decision;
 import meridian.entry.LogEntry;
+import meridian.federation.block.Header;
 import meridian.federation.entry.Announcement;
 import meridian.federation.entry.Arrival;
 import meridian.federation.entry.ConfigurationChange;
@@ -165,7 +165,12 @@ final class SpeculativeState {
       }
       work.add(LockConflictFinder.costOfScan(tail.locks()) + PeerMessage.BATCH_MAX);
     }
-    arrivals().execute(submission, entry.verdict(), bytes);
+    arrivals()
+        .execute(
+            submission,
+            entry.verdict(),
+            bytes,
+            (member, share) -> usage.charge(member, share, time));
   }
 
   private void retain(NodeId server, Request.Retain request) {

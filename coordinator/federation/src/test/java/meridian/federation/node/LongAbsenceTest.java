@@ -1,6 +1,5 @@
 package meridian.federation.node;
 
-import meridian.node.Envelope;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,6 +31,7 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.node.Envelope;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -168,7 +168,8 @@ class LongAbsenceTest extends MembershipSchedules {
               return List.of(0L);
             });
     federation.run(45_000);
-    assertTrue(withheld.stream().anyMatch(reply -> !reply.isRefusal()), "5 never confirms the halt");
+    assertTrue(
+        withheld.stream().anyMatch(reply -> !reply.isRefusal()), "5 never confirms the halt");
     assertEquals(height, replica(1).appliedHeight());
 
     federation.drop((_, _) -> false);

@@ -1,9 +1,9 @@
 package meridian.federation.replica;
 
-import static meridian.federation.validate.TestParts.across;
 import static meridian.federation.validate.TestParts.BOTH;
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.S2;
+import static meridian.federation.validate.TestParts.across;
 import static meridian.federation.validate.TestParts.part;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,20 +1,20 @@
 package meridian.federation.replica;
 
-import static meridian.federation.validate.TestParts.local;
-import meridian.model.Write;
-import java.util.Random;
-import meridian.model.KeyRange;
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.increment;
+import static meridian.federation.validate.TestParts.local;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.storage.Version;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

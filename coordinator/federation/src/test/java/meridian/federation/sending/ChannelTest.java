@@ -500,12 +500,35 @@ class ChannelTest {
     east.changePeers(Peers.NONE);
     assertFalse(east.takes(west.announcement(east)));
     assertFalse(east.takes(east.signed(east.local(1, east.message("a")))));
-    assertThrows(
-        InvalidChain.class,
-        () -> east.changePeers(PeerChain.naming(PeerChain.federation("west", 5))));
+    var other =
+        new PeerChain(PeerChain.federation("west", 5).withPeers(PeerChain.naming(east.first)));
+    other.send("forged");
+    east.changePeers(PeerChain.naming(other.first));
+    assertFalse(east.takes(other.announcement(east)));
+    assertEquals(AbortReason.Kind.INVALID, refusal(east.vote(east.local(1, east.message("a")))));
     east.changePeers(PeerChain.naming(west.first));
     east.hear(west);
     assertEquals(List.of("1 a", "2 b"), east.inbox());
+  }
+
+  @Test
+  void aPeerThatHasNeverAnsweredCanBeCorrectedAndGetsThePendingMessages() {
+    var north =
+        new PeerChain(
+            PeerChain.federation("north", 4)
+                .withPeers(PeerChain.naming(PeerChain.federation("south", 5))));
+    var south =
+        new PeerChain(PeerChain.federation("south", 4).withPeers(PeerChain.naming(north.first)));
+    north.send("a");
+    Roster before = Roster.of(north.first).signers();
+    south.commit(
+        new PeerConfiguration(
+            north.first.hash(), before, north.changePeers(PeerChain.naming(south.first))));
+    north.after(1);
+    south.hear(north);
+    north.hear(south);
+    assertEquals(List.of("1 a"), south.inbox());
+    assertFalse(north.isPending("a"));
   }
 
   @Test

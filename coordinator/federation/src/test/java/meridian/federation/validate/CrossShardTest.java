@@ -1,8 +1,5 @@
 package meridian.federation.validate;
 
-import java.util.stream.IntStream;
-import meridian.model.KeyRange;
-import meridian.model.Observed;
 import static meridian.federation.validate.TestParts.BOTH;
 import static meridian.federation.validate.TestParts.S1;
 import static meridian.federation.validate.TestParts.S2;
@@ -21,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.entry.Decision;
 import meridian.federation.block.CommitProof;
@@ -34,7 +32,9 @@ import meridian.federation.membership.TestFederation;
 import meridian.ledger.format.Hash;
 import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Observed;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -183,7 +183,9 @@ class CrossShardTest {
     for (int rules = 2; rules <= 3; rules++) {
       var chain = new TestChain(TestParts.CONFIGURATION.withRules(rules), S1);
       List<Write> many =
-          IntStream.range(1_000, 3_000).<Write>mapToObj(i -> new Write.Add(Key.utf8("a" + i), 1)).toList();
+          IntStream.range(1_000, 3_000)
+              .<Write>mapToObj(i -> new Write.Add(Key.utf8("a" + i), 1))
+              .toList();
       chain.vote(part(chain.id(1), S1, BOTH, List.of(), many));
       chain.after(1_100);
       BlockBuilder block = chain.leader.begin(chain.time);
@@ -200,7 +202,8 @@ class CrossShardTest {
     one.vote(across(txn, S1));
     one.after(3_000);
     one.commit(decide(two.receipt(signed(across(txn, S2)))));
-    List<Observed> range = List.of(new Observed(KeyRange.prefix(Key.utf8("a")), one.leader.state().slot()));
+    List<Observed> range =
+        List.of(new Observed(KeyRange.prefix(Key.utf8("a")), one.leader.state().slot()));
     assertEquals(
         AbortReason.Kind.LOCK_CONFLICT, one.refusal(part(one.id(1), S1, BOTH, range, List.of())));
     one.after(3_000);

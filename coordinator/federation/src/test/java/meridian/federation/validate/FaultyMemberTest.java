@@ -62,7 +62,8 @@ class FaultyMemberTest {
       assertEquals(
           locks.barredKeys(4, one.time).all(),
           Decoder.decode(Encoder.encode(locks::write), LockFairnessTracker::read)
-              .barredKeys(4, one.time).all());
+              .barredKeys(4, one.time)
+              .all());
     }
     assertEquals(2, TestParts.number(one.follower.state(), "a"));
     one.after(3_000);
