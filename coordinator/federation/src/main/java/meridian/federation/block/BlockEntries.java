@@ -13,7 +13,7 @@ import meridian.model.Value;
 final class BlockEntries extends AbstractList<Value> implements RandomAccess {
   /// The tree takes about 100 bytes for each entry. That of smaller entries is not kept, or a
   /// forged block could take a multiple of the memory that it is charged for (rule J8).
-  private static final int MEAN_BYTES_MIN = 256;
+  private static final int MEAN_BYTES_MIN = 192;
 
   private final List<Value> entries;
   private final long sizeBytes;

@@ -31,6 +31,12 @@ public record CommitProof(Header header, List<Hash> path, QuorumCertificate cert
         && certificate.isValid(committee);
   }
 
+  /// Each decision looks its proof up among the verified ones, and must not visit its signatures.
+  @Override
+  public int hashCode() {
+    return header.entriesRoot().hashCode() ^ header.parent().hashCode();
+  }
+
   public static CommitProof read(Decoder in) {
     QuorumCertificate certificate = QuorumCertificate.read(in);
     List<Hash> path = in.list(MerkleTree.PATH_MAX, Hash::read);

@@ -9,12 +9,12 @@ import java.util.Optional;
 import meridian.federation.block.BlockContents;
 import meridian.federation.block.CommitProof;
 import meridian.federation.block.Header;
+import meridian.federation.entry.PathAbbreviations.Abbreviated;
 import meridian.federation.membership.CodecSupport;
 import meridian.federation.membership.Configuration;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
-import meridian.ledger.format.MerkleTree;
 import meridian.model.NodeId;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -29,17 +29,17 @@ public final class BlockProofs {
   private static final int REQUEST = 9;
 
   /// @param proof the proof's number, in the order in which the block first states each header
-  private record Citation(Receipt receipt, int index, List<Hash> path, int proof) {
+  private record Citation(Receipt receipt, int index, Abbreviated path, int proof) {
     static Citation read(Decoder in) {
       return new Citation(
           Receipt.read(in),
           in.count(BlockContents.ENTRIES_MAX),
-          in.list(MerkleTree.PATH_MAX, Hash::read),
+          Abbreviated.read(in),
           in.count(Integer.MAX_VALUE));
     }
 
     void write(Encoder out) {
-      out.raw(receipt.encode().unsafeBytes()).i32(index).list(path, Hash::write).i32(proof);
+      path.write(out.raw(receipt.encode().unsafeBytes()).i32(index)).i32(proof);
     }
   }
 
@@ -48,6 +48,9 @@ public final class BlockProofs {
   private final Map<Header, Integer> numbers = new LinkedHashMap<>();
   private final List<SignedRequest.Batch> batches = new ArrayList<>();
   private final Map<SignedRequest.Batch, Integer> batchNumbers = new LinkedHashMap<>();
+
+  private final PathAbbreviations receiptPaths = new PathAbbreviations();
+  private final PathAbbreviations requestPaths = new PathAbbreviations();
 
   public BlockProofs(Configuration configuration) {
     this.allowsCitations = configuration.citesProofs();
@@ -60,13 +63,12 @@ public final class BlockProofs {
           out.u8(DECISION)
               .txn(decide.txn())
               .list(decide.votes().stream().map(this::cite).toList(), Citation::write);
-      case SignedRequest signed when batchNumbers.containsKey(signed.batch()) ->
-          out.u8(REQUEST)
-              .value(signed.bytes())
-              .u8(signed.index())
-              .list(signed.path(), Hash::write)
-              .i64(signed.server().number())
-              .i32(Objects.requireNonNull(batchNumbers.get(signed.batch())));
+      case SignedRequest signed when batchNumbers.containsKey(signed.batch()) -> {
+        int number = Objects.requireNonNull(batchNumbers.get(signed.batch()));
+        out.u8(REQUEST).value(signed.bytes()).u8(signed.index());
+        requestPaths.abbreviate(number, signed.path()).write(out);
+        out.i64(signed.server().number()).i32(number);
+      }
       default -> {
         addProofsOf(entry);
         return entry.encode();
@@ -116,14 +118,14 @@ public final class BlockProofs {
   private static Submission readRequest(Decoder in, Optional<BlockProofs> block) {
     byte[] bytes = in.bytes(Submission.BYTES_MAX);
     int index = in.u8();
-    List<Hash> path = in.list(MerkleTree.PATH_MAX, Hash::read);
+    Abbreviated path = Abbreviated.read(in);
     var server = new NodeId(in.u63());
     int number = in.count(Integer.MAX_VALUE);
     return new SignedRequest(
         Decoder.decode(bytes, Request::read),
         Value.wrap(bytes),
         index,
-        path,
+        block.map(proofs -> proofs.requestPaths.complete(number, path)).orElse(List.of()),
         block
             .map(proofs -> proofs.statedBatch(number, server))
             .orElseGet(() -> SignedRequest.Batch.omitted(server)));
@@ -131,13 +133,15 @@ public final class BlockProofs {
 
   private Citation cite(ProvenReceipt vote) {
     int number = Objects.requireNonNull(numbers.get(vote.proof().header()));
-    return new Citation(vote.receipt(), vote.index(), vote.path(), number);
+    return new Citation(
+        vote.receipt(), vote.index(), receiptPaths.abbreviate(number, vote.path()), number);
   }
 
   private ProvenReceipt resolve(Citation cited) {
     CodecSupport.require(
         cited.proof < stated.size(), "a decision cites a proof that its block lacks");
-    return new ProvenReceipt(cited.receipt, cited.index, cited.path, stated.get(cited.proof));
+    List<Hash> path = receiptPaths.complete(cited.proof, cited.path);
+    return new ProvenReceipt(cited.receipt, cited.index, path, stated.get(cited.proof));
   }
 
   /// The entry names the signer for those who decode it alone, so the two must agree.
@@ -153,11 +157,13 @@ public final class BlockProofs {
     if (allowsCitations
         && entry.submission() instanceof SignedRequest signed
         && batchNumbers.putIfAbsent(signed.batch(), batches.size()) == null) {
+      requestPaths.stated(batches.size(), signed.path());
       batches.add(signed.batch());
     }
     if (allowsCitations && entry.submission() instanceof Submission.Decide decide) {
       for (ProvenReceipt vote : decide.votes()) {
         if (numbers.putIfAbsent(vote.proof().header(), stated.size()) == null) {
+          receiptPaths.stated(stated.size(), vote.path());
           stated.add(vote.proof());
         }
       }

@@ -34,6 +34,12 @@ public record SignedRequest(Request request, Value bytes, int index, List<Hash> 
     public boolean isSigned(Committee committee) {
       return committee.verifies(PURPOSE, root.bytes(), signature);
     }
+
+    /// Each request looks its batch up several times, and must not visit the signature's path.
+    @Override
+    public int hashCode() {
+      return root.hashCode();
+    }
   }
 
   /// From 1 to [#BATCH_MAX] requests that await their signature.

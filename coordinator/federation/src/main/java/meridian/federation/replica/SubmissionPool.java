@@ -217,6 +217,7 @@ final class SubmissionPool {
     forEachQueue(
         queue -> {
           for (SubmissionQueue.Item item : queue.items()) {
+            item.closeIfObsolete(validator); // The next call need not check it again.
             if (isProposable(item)) {
               ids.add(item.id);
               break;

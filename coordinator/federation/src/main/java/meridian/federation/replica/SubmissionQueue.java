@@ -71,6 +71,12 @@ final class SubmissionQueue {
       return obsoleteAt == OPEN;
     }
 
+    void closeIfObsolete(Validator validator) {
+      if (isOpen() && validator.eligibility(submission) == Eligibility.OBSOLETE) {
+        obsoleteAt(validator.tipHeight());
+      }
+    }
+
     void obsoleteAt(long height) {
       obsoleteAt = height;
     }
@@ -124,11 +130,7 @@ final class SubmissionQueue {
 
   /// Drops the items that the applied chain has made obsolete.
   void sweep(Validator validator) {
-    for (Item item : items.values()) {
-      if (item.isOpen() && validator.eligibility(item.submission) == Eligibility.OBSOLETE) {
-        item.obsoleteAt(validator.tipHeight());
-      }
-    }
+    items.values().forEach(item -> item.closeIfObsolete(validator));
     long applied = validator.applied().head().height();
     removeIf(item -> item.obsoleteAt <= applied);
   }

@@ -8,10 +8,12 @@ import static meridian.federation.validate.TestParts.number;
 import static meridian.federation.validate.TestParts.part;
 import static meridian.federation.validate.TestParts.signed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.stream.IntStream;
 import meridian.federation.block.Block;
@@ -22,9 +24,12 @@ import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Request;
 import meridian.federation.entry.SignedRequest;
 import meridian.federation.entry.Submission;
+import meridian.federation.entry.TxnFormats;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.TestFederation;
+import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
+import meridian.ledger.format.InvalidChain;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -87,6 +92,29 @@ class CitedProofsTest {
     for (String key : List.of("a0", "a1", "a4", "a5")) {
       assertEquals(1, number(one.follower.state(), key), key);
     }
+  }
+
+  /// Rule Z15. Neighbours differ in two nodes on average, of the six that each receipt has.
+  @Test
+  void aPathOmitsTheNodesOfThePreviousOne() {
+    Submission[] decisions = decisions(prepare(32).toArray(ProvenReceipt[]::new));
+    List<Value> leaves = one.build(decisions).entries();
+    one.leader.rewind();
+    var proofs = new BlockProofs(CITING);
+    assertEquals(
+        List.of(decisions), leaves.stream().map(proofs::decode).map(Entry::submission).toList());
+    IntSummaryStatistics sizes = leaves.stream().skip(1).mapToInt(Value::size).summaryStatistics();
+    assertEquals(4 * Hash.BYTES, sizes.getMax() - sizes.getMin());
+    assertTrue(sizes.getAverage() < sizes.getMin() + Hash.BYTES);
+
+    // The number of shared nodes precedes the proof's number and the verdict.
+    Entry last = Entry.decode(leaves.getLast());
+    byte[] forged = leaves.getLast().unsafeBytes().clone();
+    int verdict =
+        Encoder.encode(out -> out.optional(last.verdict(), TxnFormats::writeVerdict)).length;
+    forged[forged.length - verdict - Integer.BYTES - 1] = 100;
+    assertThrows(InvalidChain.class, () -> proofs.decode(Value.wrap(forged)));
+    one.commit(decisions);
   }
 
   @Test
