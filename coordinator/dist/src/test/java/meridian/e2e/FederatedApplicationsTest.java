@@ -3,13 +3,7 @@ package meridian.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -32,15 +26,11 @@ import meridian.client.Watch;
 import meridian.dev.DevFederation;
 import meridian.dev.FederationPlan;
 import meridian.federation.node.ByzantineFault;
-import meridian.gateway.access.CallerConnectionPool;
-import meridian.gateway.access.MessageBudget;
-import meridian.gateway.kv.KeyValueServer;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
-import meridian.net.HostPort;
 import meridian.shell.sql.SqlCommand;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,8 +68,8 @@ class FederatedApplicationsTest {
     try (var started = new DevFederation(folder, crashes::add)) {
       federation = started;
       assertEquals(Optional.empty(), federation.awaitReady());
-      try (var first = new Gateway(connect(1));
-          var third = new Gateway(connect(3));
+      try (var first = new JsonGateway(connect(1));
+          var third = new JsonGateway(connect(3));
           Watch watch = third.db.watch(KeyRange.prefix(Key.utf8("balance/")), From.now())) {
         repeatPayments(first, third);
         repeatWrites(first);
@@ -122,7 +112,7 @@ class FederatedApplicationsTest {
     assertEquals(List.of(), crashes);
   }
 
-  private static void repeatPayments(Gateway first, Gateway third) throws Exception {
+  private static void repeatPayments(JsonGateway first, JsonGateway third) throws Exception {
     JsonObject paid = first.post("call", payment("org1", 30, "a"));
     assertEquals(JsonObject.of("left", "-30"), paid.getJsonObject("values"), paid::toString);
     JsonObject repeat = payment("org1", 30, "a").put("firstEpoch", paid.getString("epoch"));
@@ -144,7 +134,7 @@ class FederatedApplicationsTest {
     contains("overdrawn", first.post("call", payment("org1", 90, "c")));
   }
 
-  private static void repeatWrites(Gateway first) throws Exception {
+  private static void repeatWrites(JsonGateway first) throws Exception {
     for (boolean isRepeat : List.of(false, true)) {
       contains(
           "\"replayed\":" + isRepeat,
@@ -158,7 +148,7 @@ class FederatedApplicationsTest {
         first.post("add", JsonObject.of("key", "balance/org1", "delta", 5, "requestId", "g")));
   }
 
-  private static void repeatWithoutQuota(Gateway third) throws Exception {
+  private static void repeatWithoutQuota(JsonGateway third) throws Exception {
     JsonObject last =
         JsonObject.of("key", "own/large", "value", "x".repeat(512 * 1024), "requestId", "h");
     String epoch = third.post("put", last).getString("epoch");
@@ -241,41 +231,5 @@ class FederatedApplicationsTest {
 
   private static void contains(String expected, Object actual) {
     assertTrue(actual.toString().contains(expected), actual::toString);
-  }
-
-  private static final class Gateway implements AutoCloseable {
-    private final Vertx vertx = Vertx.vertx();
-    private final HttpClient client = HttpClient.newHttpClient();
-    private final Database db;
-    private final CallerConnectionPool callers;
-    private final KeyValueServer server;
-
-    Gateway(Database db) throws IOException {
-      this.db = db;
-      this.callers = new CallerConnectionPool((_, _) -> db.newSession());
-      this.server =
-          KeyValueServer.start(
-              vertx,
-              new KeyValueServer.Options(new HostPort("127.0.0.1", 0), Optional.empty(), List.of()),
-              callers,
-              MessageBudget.ofHeap());
-    }
-
-    JsonObject post(String call, JsonObject body) throws IOException, InterruptedException {
-      var request =
-          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/v1/" + call))
-              .POST(HttpRequest.BodyPublishers.ofString(body.put("timeout", "50s").encode()));
-      return new JsonObject(
-          client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
-    }
-
-    @Override
-    public void close() {
-      client.close();
-      server.close();
-      callers.close();
-      db.close();
-      vertx.close().await();
-    }
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.cli.federation.FederationCommand;
 import meridian.client.Database;
@@ -74,6 +77,24 @@ class FederatedMessagesTest {
         .replaceFirst("rules: 3\n(  peers: .*\n)?", "rules: 3\n  peers: [" + peers + "]\n");
   }
 
+  /// Adds rights until the proposal is close to its limit of 190 KiB.
+  private static String enlarged(String clusterFile) {
+    String rights =
+        IntStream.range(0, 170)
+            .mapToObj(i -> "p" + i + "x".repeat(1_000))
+            .collect(Collectors.joining(", "));
+    return clusterFile.replaceFirst("write: \\[", "write: [" + rights + ", ");
+  }
+
+  /// The second call meets the first one's pending message.
+  private static void assertReplayed(DevFederation trade, String call, JsonObject request)
+      throws IOException, InterruptedException {
+    try (var gateway = new JsonGateway(trade.connect(new NodeId(1), OPTIONS))) {
+      assertFalse(gateway.post(call, request).getBoolean("replayed"));
+      assertTrue(gateway.post(call, request).getBoolean("replayed"));
+    }
+  }
+
   private static String run(DevFederation federation, int node, String... arguments) {
     var said = new StringWriter();
     String address = federation.cluster().nodes().get(node - 1).address().toString();
@@ -105,7 +126,8 @@ class FederatedMessagesTest {
       Path next =
           Files.writeString(
               tradeHome.resolve("next.yaml"),
-              naming("{cluster: ../bank/cluster.yaml}", tradeHome.resolve("cluster.yaml")));
+              enlarged(
+                  naming("{cluster: ../bank/cluster.yaml}", tradeHome.resolve("cluster.yaml"))));
       for (int member = 1; member <= 3; member++) {
         String key = tradeHome.resolve("org" + member + "/member.key").toString();
         assertMatches(
@@ -154,7 +176,17 @@ class FederatedMessagesTest {
         receiver.call("credit", payment);
         assertThrows(GaveUpException.class, () -> receiver.call("credit", payment));
         assertEquals(Optional.of(Value.number(25)), receiver.get(Key.utf8("balance/alice")));
+
+        toBank.send("acme/17", Value.number(70));
+        assertTrue(toBank.awaitArrival("acme/17", PATIENCE));
+        Map<String, Value> theft =
+            Map.of("message", Value.utf8("0000000000000005/acme"), "to", Value.utf8("17"));
+        assertThrows(GaveUpException.class, () -> receiver.call("credit", theft));
+        assertMatches("has no peer 'tarde'", run(bank, 3, "inbox", "tarde"));
       }
+      JsonObject wire = JsonObject.of("caller", "org1", "to", "bob", "amount", "1");
+      assertReplayed(
+          trade, "call", JsonObject.of("procedure", "wire", "arguments", wire, "requestId", "a"));
     }
     assertEquals(List.of(), crashes);
   }

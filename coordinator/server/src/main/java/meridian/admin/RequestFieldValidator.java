@@ -21,7 +21,7 @@ final class RequestFieldValidator {
   /// @throws IllegalArgumentException if a field is unknown, misplaced, repeated or null
   static void check(Route<?, ?> route, MultiMap query, String body) {
     for (String name : query.names()) {
-      if (route.hasBody() || route.parameters().stream().noneMatch(name::equalsIgnoreCase)) {
+      if (route.readsBody(body) || route.parameters().stream().noneMatch(name::equalsIgnoreCase)) {
         throw unexpected(route, "query parameter '" + name + "'");
       }
       if (query.getAll(name).size() > 1 && !isList(route, name)) {

@@ -30,7 +30,14 @@ public record Route<Q extends Request, A>(
     return UserRequest.class.isAssignableFrom(request)
         || ConsoleRequest.class.isAssignableFrom(request)
         || SqlRequest.class.isAssignableFrom(request)
-        || VerifyRequest.class.isAssignableFrom(request);
+        || VerifyRequest.class.isAssignableFrom(request)
+        || request == FederationRequest.Approve.class;
+  }
+
+  /// Whether the fields of a received request are in its body. Release 0.5.0 puts an approval into
+  /// the query, which only a small one fits.
+  boolean readsBody(String body) {
+    return hasBody() && !(request == FederationRequest.Approve.class && body.isBlank());
   }
 
   /// Matches the raw paths of this route.
@@ -72,7 +79,7 @@ public record Route<Q extends Request, A>(
       RequestFieldValidator.check(this, query, body);
     }
     JsonObject fields =
-        hasBody() ? parseBody(body) : QueryParameters.read(request, parameters(), query);
+        readsBody(body) ? parseBody(body) : QueryParameters.read(request, parameters(), query);
     List<String> template = segments(path);
     List<String> actual = segments(rawPath);
     for (int i = 0; i < template.size(); i++) {

@@ -164,7 +164,7 @@ final class ApproveCommand extends FederationSubcommand {
     return ExitCode.OK;
   }
 
-  private static Configuration approvedIn(FederationApprovals state) {
+  static Configuration approvedIn(FederationApprovals state) {
     return Decoder.decode(Base64.getDecoder().decode(state.approved()), Configuration::read);
   }
 }

@@ -5,7 +5,11 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import meridian.admin.AdminException;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.PeerChannel;
@@ -51,15 +55,34 @@ final class InboxCommand extends FederationSubcommand {
   private String peer = "";
 
   @Override
-  int run() {
+  int run() throws InterruptedException {
     if (after < 0 || limit < 1) {
       throw new IllegalArgumentException("--after: 0 or more; --limit: 1 or more");
     }
+    requirePeer();
     try (Database database = server.database()) {
       print(database.peer(peer).receive(after, limit, wait));
       return ExitCode.OK;
     } catch (MeridianException failure) {
       return fail(ExitCode.of(failure), String.valueOf(failure.getMessage()));
+    }
+  }
+
+  /// A mistyped name must not look like an empty inbox.
+  private void requirePeer() throws InterruptedException {
+    Set<String> peers;
+    try (AdminClient client = server.client()) {
+      peers =
+          ApproveCommand.approvedIn(client.send(Routes.FEDERATION_APPROVALS))
+              .peers()
+              .ids()
+              .keySet();
+    } catch (AdminException unknown) {
+      return; // Only the server of shard 0 can tell, and any server may read the inbox.
+    }
+    if (!peers.contains(peer)) {
+      throw new IllegalArgumentException(
+          "the federation has no peer '%s': expected one of %s".formatted(peer, peers));
     }
   }
 

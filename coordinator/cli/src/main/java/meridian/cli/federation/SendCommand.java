@@ -6,6 +6,7 @@ import java.util.List;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.PeerChannel;
+import meridian.client.UnknownOutcomeException;
 import meridian.exit.ExitCode;
 import meridian.model.Value;
 import meridian.terminal.DurationConverter;
@@ -59,6 +60,10 @@ final class SendCommand extends FederationSubcommand {
           List.of(List.of("name", "state"), List.of(name, state)),
           spec);
       return ExitCode.OK;
+    } catch (UnknownOutcomeException unknown) {
+      return fail(
+          ExitCode.of(unknown),
+          "the message may or may not be sent: before you send it again, wait until `meridian federation status` shows no backlog, and ask the peer whether its inbox has it");
     } catch (MeridianException failure) {
       return fail(ExitCode.of(failure), String.valueOf(failure.getMessage()));
     }

@@ -29,6 +29,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LostReceipts;
+import meridian.model.PeerKeys;
 import meridian.model.RefusalDetail;
 import meridian.model.RequestResults;
 import meridian.model.Timestamp;
@@ -36,6 +37,7 @@ import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.program.Datum;
 import meridian.program.Program;
+import meridian.program.ProgramCall;
 import meridian.program.RecordedCalls;
 import meridian.program.Step;
 import meridian.program.Syntax;
@@ -164,7 +166,7 @@ record IdempotencyReceipt(
     return resultOf(result.value(), type, result::commitTimestamp);
   }
 
-  /// Returns a federation's stored result if the request is in doubt or finds no quota, and runs it
+  /// Returns a federation's stored result if the request is in doubt or refused, and runs it
   /// otherwise.
   ///
   /// @param rest turns the rows of [#valueRange] into the fields that are not in the receipt
@@ -176,20 +178,30 @@ record IdempotencyReceipt(
     try {
       return run.get();
     } catch (MeridianException refused) {
-      if (!mayLackQuota(refused)) {
+      if (!mayRefuseRepeat(refused)) {
         throw refused;
       }
       return lookUp(db, rest).orElseThrow(() -> refused);
     }
   }
 
-  private boolean mayLackQuota(MeridianException refused) {
-    return isFederated && refused.errorReason() == ErrorReason.RESOURCE_EXHAUSTED;
+  /// A federation can refuse a repeat before it sees the receipt: for lack of quota, or because the
+  /// message of the first copy is still pending.
+  private boolean mayRefuseRepeat(MeridianException refused) {
+    return isFederated
+        && (refused.errorReason() == ErrorReason.RESOURCE_EXHAUSTED
+            || refused.errorReason() == ErrorReason.CONFLICT);
+  }
+
+  /// Whether a repeat of a program would conflict with its own pending message until its timeout.
+  static boolean sendsMessage(ProgramCall call) {
+    return call.footprint().writes().stream()
+        .anyMatch(written -> PeerKeys.outgoingName(written).isPresent());
   }
 
   /// Returns the stored result, and checks the epoch. A single strict read needs no commit, and so
   /// works when the member has no quota left.
-  private Optional<WriteCallResult> lookUp(Database db, Function<List<Entry>, Message> rest) {
+  Optional<WriteCallResult> lookUp(Database db, Function<List<Entry>, Message> rest) {
     List<Entry> rows = db.scan(new KeyRange(key, valueRange().end())).list();
     firstEpoch.ifPresent(first -> requireEpoch(db, first));
     if (rows.isEmpty() || !rows.getFirst().key().equals(key)) {
@@ -262,14 +274,18 @@ record IdempotencyReceipt(
     if (!isFederated) {
       steps.add(Syntax.expire(key, LIFETIME));
     }
+    var program = new Program(Program.VERSION, steps);
+    if (isFederated && sendsMessage(ProgramCall.of(program, Map.of()))) {
+      return Optional.empty();
+    }
     try {
-      return Optional.of(db.execute(new Program(Program.VERSION, steps), Map.of()));
+      return Optional.of(db.execute(program, Map.of()));
     } catch (UnknownOutcomeException unknown) {
       throw unknownOutcome();
     } catch (PermanentException noEffect) {
       return Optional.empty();
     } catch (MeridianException refused) {
-      if (!mayLackQuota(refused)) {
+      if (!mayRefuseRepeat(refused)) {
         throw refused;
       }
       return Optional.empty();

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.meridian.v1.ProgramResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,7 +58,12 @@ record IdempotentProgram(
         }
       }
     }
-    return runOnServers(RecordedCalls.of(call, receipt.key(), receipt.ofProgram(TYPE)));
+    Optional<WriteCallResult> stored =
+        IdempotencyReceipt.sendsMessage(call)
+            ? receipt.lookUp(db, this::responseOf)
+            : Optional.empty();
+    return stored.orElseGet(
+        () -> runOnServers(RecordedCalls.of(call, receipt.key(), receipt.ofProgram(TYPE))));
   }
 
   private Message runIn(Transaction tx, ProgramCall call) {
