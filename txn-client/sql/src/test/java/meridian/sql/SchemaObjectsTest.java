@@ -26,6 +26,7 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.dump.Dump;
+import meridian.sql.engine.recorded.RecordedRows;
 import meridian.sql.engine.recorded.RestoredTable;
 import meridian.sql.engine.session.Session;
 import meridian.sql.syntax.SqlError;
@@ -216,6 +217,44 @@ class SchemaObjectsTest extends Cases {
             });
     assertTrue(catalog().schema("other").isPresent());
     fails("23505", "one_open", "insert into app.job(name) values ('a'), ('A')");
+  }
+
+  @Test
+  void aRestoredTableBringsCitextAndItsGinIndex() throws SQLException {
+    run(
+        "create extension citext",
+        "create table login(name citext primary key, tags citext[])",
+        "create index on login using gin (tags)");
+    TableDefinition table = catalog().table("login").orElseThrow();
+    assertEquals(
+        RecordedRows.keyOf(table, List.of("ada")), RecordedRows.keyOf(table, List.of("Ada")));
+    var saved = new RestoredTable(catalog(), table, "login", true);
+    assertEquals(List.of(1, 2), saved.indexes());
+
+    run(
+        "drop table login",
+        "drop extension citext",
+        "create schema app",
+        "create extension citext schema app");
+    assertTrue(saved.conflictingType(catalog()).isPresent());
+    fails("0A000", "search path", "select 'a'::app.citext = 'A'");
+    fails("0A000", "another schema", "alter extension citext set schema public");
+    fails("0A000", "another schema", "alter schema app rename to other");
+
+    run("drop schema app cascade");
+    Catalog empty = catalog();
+    local
+        .database()
+        .withReservedKeys()
+        .transact(
+            tx -> {
+              saved.addTo(empty, empty.numberLast() + 1).write(tx, empty);
+            });
+    run("insert into login values ('Ada', '{X}')");
+    fails("23505", "login_pkey", "insert into login select 'ADA' from login where tags @> '{x}'");
+    fails("0A000", "foreign key", "create table n(a text primary key, b citext references n)");
+    fails("0A000", "partition", "create table n(a citext) partition by list (a)");
+    fails("0A000", "operator class", "create unique index on login (name text_pattern_ops)");
   }
 
   @Test

@@ -323,7 +323,17 @@ public sealed interface Definition {
     }
   }
 
-  /// An enum, a domain or a composite type. They share one namespace.
+  /// The extension `citext`, and its type. It has that type's name, and so a schema.
+  record Citext(long number, String name) implements UserType {
+    public static final String NAME = "citext";
+
+    @Override
+    public UserType identified(long otherNumber, String otherName) {
+      return new Citext(otherNumber, otherName);
+    }
+  }
+
+  /// An enum, a domain, a composite type or `citext`. They share one namespace.
   sealed interface UserType extends Auxiliary {
     Pattern CALL = Pattern.compile("MERIDIAN_(?:ENUM\\w*|DOMAIN)\\((U&)?('(?:[^']|'')*+')");
 

@@ -47,6 +47,7 @@ final class DefinitionCodec {
   private static final int TABLESPACE = 11;
   private static final int COMMENT = 12;
   private static final int COMPOSITE = 13;
+  private static final int CITEXT = 14;
 
   private static final int COPIES = 1;
   private static final int BY_COLUMN = 2;
@@ -95,6 +96,8 @@ final class DefinitionCodec {
         }
       }
 
+      case Definition.Citext type ->
+          out.text("type " + type.name()).integer(CITEXT).text(type.name());
       case Definition.CompositeType type -> {
         out.text("type " + type.name()).integer(COMPOSITE).text(type.name());
         writeAll(out, type.attributes(), one -> out.text(one.name()).text(one.type()));
@@ -343,6 +346,7 @@ final class DefinitionCodec {
                   Definition.Tablespace.State.valueOf(in.text()));
           case SCHEMA -> new Definition.Schema(number, in.text());
           case ENUM -> new Definition.EnumType(number, in.text(), readAll(in, in::text));
+          case CITEXT -> new Definition.Citext(number, in.text());
           case COMPOSITE ->
               new Definition.CompositeType(
                   number,

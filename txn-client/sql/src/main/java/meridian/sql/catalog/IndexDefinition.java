@@ -109,7 +109,7 @@ public record IndexDefinition(
         .map(
             all ->
                 new IndexDeclaration(
-                    all.hasEntries() ? declared.method() : all.method(),
+                    all.method().isEmpty() ? declared.method() : all.shownMethod(),
                     all.classes(),
                     declared.included()))
         .orElse(declared);

@@ -7,10 +7,13 @@ import java.util.stream.Stream;
 
 /// The keys and the condition of a partial index, or of an index on expressions.
 ///
-/// @param method `gin` or `gist` for an index that is only recorded; otherwise empty
+/// @param method `gin` or `gist` for an index that is only recorded, [#INVERTED], or else empty
 /// @param classes the operator class of each key; may be empty texts
 public record IndexExpressions(
     List<Term> keys, Optional<Term> predicate, String method, List<String> classes) {
+  /// The stored method of a `gin` index that has an entry for each part of its one key.
+  public static final String INVERTED = "inverted";
+
   /// An expression over the columns of one row.
   ///
   /// @param sql the text that determines the entries
@@ -33,7 +36,15 @@ public record IndexExpressions(
   }
 
   public boolean hasEntries() {
-    return method.isEmpty();
+    return method.isEmpty() || isInverted();
+  }
+
+  public boolean isInverted() {
+    return method.equals(INVERTED);
+  }
+
+  String shownMethod() {
+    return isInverted() ? "gin" : method;
   }
 
   public Stream<Term> terms() {
@@ -47,7 +58,8 @@ public record IndexExpressions(
 
   /// The part of CREATE INDEX that follows the table's name.
   public String source() {
-    return new IndexDeclaration(method, classes).source(keys.stream().map(Term::source).toList())
+    return new IndexDeclaration(shownMethod(), classes)
+            .source(keys.stream().map(Term::source).toList())
         + condition();
   }
 

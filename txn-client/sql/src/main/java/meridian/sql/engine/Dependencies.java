@@ -28,7 +28,17 @@ import meridian.sql.engine.types.ObjectNameType;
 final class Dependencies {
   /// The volatile functions that change nothing, so that a query may repeat them.
   static final Set<String> HARMLESS =
-      Set.of("random", "clock_timestamp", "timeofday", "gen_random_uuid", "uuid_generate_v4");
+      Set.of(
+          "random",
+          "clock_timestamp",
+          "timeofday",
+          "gen_random_uuid",
+          "uuid_generate_v4",
+          "uuidv4",
+          "uuidv7",
+          "random_normal",
+          "array_shuffle",
+          "array_sample");
 
   /// Those, and the one that only draws a value.
   static final Set<String> DRAWS =

@@ -65,7 +65,15 @@ record CallParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
   }
 
   private Expr.Call bare(int at, List<String> name) {
-    in.expect("(");
+    if (name.size() == 1 && JsonParser.isConstructor(in.peek(-1))) {
+      return new JsonParser(in, expressions, queries).call(in.peek(-1), this);
+    }
+
+    return in.enclosed(() -> unclosed(at, name));
+  }
+
+  /// Reads what a call has between its parentheses.
+  Expr.Call unclosed(int at, List<String> name) {
     String quantifier = in.takeAny("DISTINCT", "ALL");
     List<Expr> arguments;
     if (quantifier.isEmpty() && in.is("*", ")")) {
@@ -74,7 +82,6 @@ record CallParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
       arguments = quantifier.isEmpty() && in.is(")") ? List.of() : in.list(this::argument);
     }
     List<Query.Order> order = queries.order();
-    in.expect(")");
     var clauses =
         new Expr.Clauses(
             quantifier.equals("DISTINCT"), order, List.of(), Optional.empty(), Optional.empty());

@@ -3,6 +3,7 @@ package meridian.sql.syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Parses INSERT, UPDATE, DELETE and MERGE, after their verbs.
 record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
@@ -23,7 +24,7 @@ record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
       if (with.stream().anyMatch(Query.Named::mayRecurse)) {
         throw new SqlError("42601", "WITH RECURSIVE is not supported for MERGE").at(at);
       }
-      return new Statement.Change(with, target, merge(), List.of());
+      return returning(with, target, merge());
     }
     Statement.Action action =
         switch (verb) {
@@ -33,8 +34,33 @@ record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
           case "DELETE" -> new Statement.Delete(queries.tablesAfter("USING"), clauses.where());
           default -> insert(false);
         };
-    return new Statement.Change(
-        with, target, action, in.take("RETURNING") ? queries.items() : List.of());
+    return returning(with, target, action);
+  }
+
+  private Statement.Change returning(
+      List<Query.Named> with, From.Table target, Statement.Action action) {
+    if (!in.take("RETURNING")) {
+      return new Statement.Change(with, target, action, List.of(), Statement.RowAliases.NONE);
+    }
+
+    Statement.RowAliases aliases =
+        in.after("WITH", () -> in.enclosed(this::aliases)).orElse(Statement.RowAliases.NONE);
+    return new Statement.Change(with, target, action, queries.items(), aliases);
+  }
+
+  private Statement.RowAliases aliases() {
+    var names = new TreeMap<String, String>();
+    do {
+      int at = in.offset();
+      String row = in.expectAny("OLD", "NEW");
+      in.expect("AS");
+      if (names.put(row, in.name()) != null) {
+        throw new SqlError("42601", row + " cannot be specified multiple times").at(at);
+      }
+    } while (in.take(","));
+
+    return new Statement.RowAliases(
+        Optional.ofNullable(names.get("OLD")), Optional.ofNullable(names.get("NEW")));
   }
 
   /// In MERGE it has one row of values, and no ON CONFLICT.
@@ -66,17 +92,27 @@ record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
     Expr on = queries.expressions().expression();
     var branches = new ArrayList<Statement.When>();
     do {
-      boolean isMatched = in.expectAny("WHEN MATCHED", "WHEN NOT MATCHED").equals("WHEN MATCHED");
+      Statement.Match match = match();
       Optional<Expr> condition = in.after("AND", queries.expressions()::expression);
       in.expect("THEN");
-      branches.add(new Statement.When(isMatched, condition, action(isMatched)));
+      branches.add(new Statement.When(match, condition, action(match)));
     } while (in.is("WHEN"));
     return new Statement.Merge(source, on, branches);
   }
 
-  private Optional<Statement.Action> action(boolean isMatched) {
+  private Statement.Match match() {
+    if (in.expectAny("WHEN MATCHED", "WHEN NOT MATCHED").equals("WHEN MATCHED")) {
+      return Statement.Match.BOTH;
+    }
+
+    return in.takeAny("BY SOURCE", "BY TARGET").equals("BY SOURCE")
+        ? Statement.Match.ONLY_TARGET
+        : Statement.Match.ONLY_SOURCE;
+  }
+
+  private Optional<Statement.Action> action(Statement.Match match) {
     String verb =
-        isMatched
+        match != Statement.Match.ONLY_SOURCE
             ? in.expectAny("UPDATE", "DELETE", "DO NOTHING")
             : in.expectAny("INSERT", "DO NOTHING");
     return switch (verb) {

@@ -94,6 +94,13 @@ public sealed interface Expr {
   /// An argument that has a name, or the keyword VARIADIC.
   record Argument(int at, Optional<String> name, boolean isVariadic, Expr value) implements Expr {}
 
+  /// The clauses of a constructor such as JSON_OBJECT, which come last among its arguments.
+  ///
+  /// @param skipsNulls true for ABSENT ON NULL, and false for NULL ON NULL
+  record JsonClauses(
+      int at, Optional<Boolean> skipsNulls, boolean hasUniqueKeys, Optional<TypeName> returning)
+      implements Expr {}
+
   /// COALESCE, NULLIF, GREATEST, LEAST or GROUPING, which look like functions but are syntax; or a
   /// keyword such as CURRENT_DATE, whose one operand is its meaning.
   ///

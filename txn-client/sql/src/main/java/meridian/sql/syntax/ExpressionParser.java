@@ -130,7 +130,7 @@ final class ExpressionParser {
       case "+", "-" -> Level.SUM;
       case "*", "/", "%" -> Level.PRODUCT;
       case "^" -> Level.POWER;
-      case "AT" -> in.peek(1).is("TIME") ? Level.ZONE : Level.NONE;
+      case "AT" -> in.peek(1).is("TIME") || in.peek(1).is("LOCAL") ? Level.ZONE : Level.NONE;
       case "COLLATE" -> Level.COLLATE;
       default ->
           next.category() == Token.Category.SIGN && !next.isAny(PUNCTUATION)
@@ -178,6 +178,10 @@ final class ExpressionParser {
       }
       case "OPERATOR" -> infix(at, qualifiedOperator(), left, level);
       case "AT" -> {
+        if (in.take("LOCAL")) {
+          yield CallParser.builtIn(at, "timezone", List.of(left));
+        }
+
         in.expect("TIME", "ZONE");
         yield new Expr.Call(at, "timezone", List.of(above(level), left));
       }
@@ -199,8 +203,8 @@ final class ExpressionParser {
   private String qualifiedOperator() {
     return in.enclosed(
         () -> {
-          in.take("PG_CATALOG", ".");
-          return in.next().key();
+          String schema = in.peek(1).is(".") ? in.name() + in.next().key() : "";
+          return schema + in.next().key();
         });
   }
 
@@ -241,6 +245,11 @@ final class ExpressionParser {
     if (in.take("DISTINCT", "FROM")) {
       return new Expr.Infix(at, is + "DISTINCT FROM", left, above(Level.IS));
     }
+    if (in.is("JSON")) {
+      var test = new Expr.Test(at, left, new JsonParser(in, this, queries).predicate());
+      return is.equals("IS ") ? test : new Expr.Prefix(at, "NOT", test);
+    }
+
     int start = in.index();
     for (String form : List.of("DOCUMENT", "NORMALIZED", "NFC", "NFD", "NFKC", "NFKD")) {
       in.refuse(form, UnsupportedFeatures.MANUAL);

@@ -18,7 +18,11 @@ public final class Lexer {
       Pattern.compile(
           "0[xXbBoO][\\p{XDigit}_]++|(?:\\d[\\d_]*+(?:\\.[\\d_]*+)?|\\.\\d[\\d_]*+)(?:[eE][+-]?\\d++)?L?");
   private static final Pattern DECIMAL =
-      Pattern.compile("(?:\\d++(?:\\.(?!\\.)\\d*+)?|\\.\\d++)(?:[eE][+-]?\\d++)?");
+      Pattern.compile(
+          "(?:%1$s(?:\\.(?!\\.)(?:%1$s)?)?|\\.%1$s)(?:[eE][+-]?%1$s)?"
+              .formatted("\\d++(?:_\\d++)*+"));
+  private static final Pattern PREFIXED_INTEGER =
+      Pattern.compile("0(?:[xX](?:_?\\p{XDigit})++|[oO](?:_?[0-7])++|[bB](?:_?[01])++)(?!\\d)");
   private static final Pattern DOLLAR_TAG = Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\d_]*+)?\\$");
   private static final Pattern SIGN =
       Pattern.compile(
@@ -146,8 +150,7 @@ public final class Lexer {
       return word();
     }
     if (isDigit(first) || (first == '.' && isDigit(peek(1)))) {
-      take(isVerbatim ? NUMBER : DECIMAL);
-      return token(Category.NUMBER, matcher.group());
+      return number();
     }
     if ((first == '?' && isVerbatim) || (first == '$' && isDigit(peek(1)))) {
       return parameter();
@@ -155,6 +158,16 @@ public final class Lexer {
     return first == '$' && take(DOLLAR_TAG)
         ? token(Category.STRING, until(matcher.group(), matcher.group()))
         : sign();
+  }
+
+  /// The value of a number has decimal digits and no underscores, however it is written.
+  private Token number() {
+    if (!isVerbatim && peek(0) == '0' && take(PREFIXED_INTEGER)) {
+      return token(Category.NUMBER, Literals.prefixedInteger(matcher.group()));
+    }
+
+    take(isVerbatim ? NUMBER : DECIMAL);
+    return token(Category.NUMBER, matcher.group().replace("_", ""));
   }
 
   private Token sign() {

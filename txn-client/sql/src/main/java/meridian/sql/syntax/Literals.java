@@ -1,19 +1,39 @@
 package meridian.sql.syntax;
 
 import java.io.ByteArrayOutputStream;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Decodes PostgreSQL's escape strings.
+/// Decodes PostgreSQL's escape strings, and its integers in other bases.
 public final class Literals {
   private static final Pattern ESCAPE =
       Pattern.compile(
           "(?s)\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))|''");
 
+  /// Converting more digits would take time in the square of their number.
+  private static final int PREFIXED_DIGITS_MAX = 10_000;
+
   private Literals() {}
+
+  /// Returns the decimal digits of an integer such as `0xFF`, `0o17` or `0b1010_0101`.
+  static String prefixedInteger(String text) {
+    if (text.length() > PREFIXED_DIGITS_MAX) {
+      throw SqlError.unsupported(
+          "an integer of this length in another base", "write it in decimal digits");
+    }
+
+    int radix =
+        switch (text.charAt(1)) {
+          case 'x', 'X' -> 16;
+          case 'o', 'O' -> 8;
+          default -> 2;
+        };
+    return new BigInteger(text.substring(2).replace("_", ""), radix).toString();
+  }
 
   /// Decodes the text between the quotes of an escape string, `E'...'`.
   public static String escaped(String body) {

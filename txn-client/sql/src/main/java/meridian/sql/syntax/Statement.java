@@ -28,8 +28,17 @@ public sealed interface Statement
 
   /// INSERT, UPDATE, DELETE or MERGE.
   record Change(
-      List<Query.Named> with, From.Table target, Action action, List<Query.Item> returning)
+      List<Query.Named> with,
+      From.Table target,
+      Action action,
+      List<Query.Item> returning,
+      RowAliases aliases)
       implements Statement {}
+
+  /// The names that `RETURNING WITH` gives to a row before and after its change.
+  record RowAliases(Optional<String> before, Optional<String> after) {
+    public static final RowAliases NONE = new RowAliases(Optional.empty(), Optional.empty());
+  }
 
   /// CALL of a procedure.
   record Call(Expr.Call call) implements Statement {}
@@ -59,7 +68,14 @@ public sealed interface Statement
   record Merge(From source, Expr on, List<When> branches) implements Action {}
 
   /// A branch of MERGE. It has no action for DO NOTHING.
-  record When(boolean isMatched, Optional<Expr> condition, Optional<Action> action) {}
+  record When(Match match, Optional<Expr> condition, Optional<Action> action) {}
+
+  /// The sides of a MERGE that have a row.
+  enum Match {
+    BOTH,
+    ONLY_SOURCE,
+    ONLY_TARGET
+  }
 
   /// An item of SET.
   ///

@@ -29,7 +29,6 @@ public final class Withdrawn {
           sysdate systimestamp = CURRENT_TIMESTAMP
           group_concat listagg = string_agg(x, separator)
           median = percentile_cont(0.5) WITHIN GROUP (ORDER BY x)
-          any_value = min(x)
           bit_and_agg bit_or_agg bit_xor_agg = bit_and, bit_or or bit_xor
           bitand bitor bitxor bitnot lshift rshift = the operators &, |, #, ~, << and >>
           instr locate = strpos(text, part)
@@ -46,9 +45,6 @@ public final class Withdrawn {
           utf8tostring = convert_from(bytes, 'UTF8')
           array_contains = x = ANY (array)
           array_get array_slice = subscripts, as in a[1] or a[1:2]
-          json_array = json_build_array(...)
-          json_arrayagg = json_agg(x)
-          json_objectagg = json_object_agg(key, value)
           rownum = row_number() OVER (), or LIMIT
           system_range = generate_series(first, last)
           database = current_database()

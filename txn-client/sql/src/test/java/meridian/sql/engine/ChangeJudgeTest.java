@@ -54,11 +54,14 @@ class ChangeJudgeTest {
       strings = {
         "catalogs",
         "changes",
+        "citext",
         "collations",
         "constraints",
         "corners",
         "definition-texts",
+        "gin",
         "keys",
+        "later-names",
         "partitions",
         "partition-conditions",
         "session",
@@ -69,13 +72,17 @@ class ChangeJudgeTest {
       })
   void answersAScriptLikePostgres(String name) throws IOException {
     emptyOracle();
+    compareScript(name, oracle);
+  }
+
+  static void compareScript(String name, Oracle oracle) throws IOException {
     var differences = new ArrayList<String>();
     try (var store = new Local(3);
         var client = new Client(store.database())) {
       for (String sql : script(name)) {
         Outcome expected = oracle.run(sql).sorted();
         Outcome actual = client.outcome(sql).sorted();
-        if (sql.startsWith("CREATE TABLE")
+        if (sql.matches("CREATE (TABLE|EXTENSION).*")
             && !expected.isError()
             && client.session.status() == Session.Status.IDLE) {
           oracle.define("SELECT 1");

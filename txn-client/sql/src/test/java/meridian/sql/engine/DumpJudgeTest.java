@@ -43,6 +43,7 @@ class DumpJudgeTest {
           "select pg_get_functiondef(p.oid) from pg_proc p join pg_namespace n on n.oid = pronamespace where prokind = 'p' and "
               + OF_USER,
           "select inhrelid::regclass, inhparent::regclass, pg_get_expr(relpartbound, oid) from pg_inherits join pg_class on oid = inhrelid",
+          "select indexdef from pg_indexes where tablename in ('doc', 'T t')",
           "select tgname, tgtype, tgenabled from pg_trigger where not tgisinternal");
 
   private static final List<String> WRITTEN =
@@ -83,6 +84,16 @@ class DumpJudgeTest {
           "alter table tree add check (b <> '') not valid",
           "insert into twice values (1), (7)",
           "insert into tree values (1, 'a'), (7, 'b')",
+          "create table doc(body jsonb, tags text[])",
+          "create index on doc using gin (body jsonb_path_ops) where tags <> '{}'",
+          "create index on doc using gin (tags)",
+          "insert into doc values ('{\"a\": [1]}', '{x}')",
+          "create extension citext schema app",
+          "comment on extension citext is 'ignores case'",
+          "set search_path = public, app",
+          "create table person(name citext primary key, tags citext[], check (name like 'A%'))",
+          "reset search_path",
+          "insert into person values ('ada', '{B}')",
           "create table nothing()",
           "insert into nothing default values",
           "create function rows_of(low int) returns table(s int, m app.mood[]) stable language sql"

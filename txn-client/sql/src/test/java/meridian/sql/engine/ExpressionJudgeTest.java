@@ -154,13 +154,17 @@ class ExpressionJudgeTest {
   /// Overload resolution and constant folding depend on every one of these properties.
   @Test
   void everyRowIsDeclaredAsInPostgres() throws IOException {
+    requireDeclared(FunctionTable.ROWS, oracle);
+  }
+
+  static void requireDeclared(List<Overload> rows, Oracle oracle) throws IOException {
     var declared = new HashMap<String, String>();
     oracle
         .rows(Files.readString(Resources.DIRECTORY.resolve("properties.sql")))
         .forEach(row -> declared.put(row.getFirst(), row.getLast()));
     var wrong = new ArrayList<String>();
     var seen = new HashSet<String>();
-    for (Overload row : FunctionTable.ROWS) {
+    for (Overload row : rows) {
       String key = row.kind() + " " + row;
       String properties = properties(row);
       boolean isOwn = row.name().startsWith("meridian_");
@@ -245,6 +249,7 @@ class ExpressionJudgeTest {
       expected = oracle.answer("WITH w AS MATERIALIZED (" + sql + ") TABLE w");
       actual = Outcome.ofEngine(sql, TestCatalog.WITHOUT_TABLES, oracle.context());
     }
+    expected = oracle.orLater(sql, expected, actual);
     boolean takesValues = !actual.isError() && isTolerated.test(expected, actual);
     verdicts.add(
         sql, expected, takesValues ? new Outcome(actual.header(), expected.rows(), "") : actual);

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.tree.Relation;
 import org.junit.jupiter.api.Test;
 
 /// Keeps the manual's list of functions equal to the function table. Run it with
@@ -26,6 +27,7 @@ class FunctionListTest {
       This page lists the built-in functions and operators, with the types of their arguments as `pg_type` names them. They work as
       [PostgreSQL 15's manual](https://www.postgresql.org/docs/15/functions.html) describes, in queries and in definitions alike. Any other
       built-in function of PostgreSQL is refused with 0A000.
+      The list includes those of [PostgreSQL 16 to 18](later-releases.md) that Meridian has.
 
       The list leaves out casts, `lastval`, and the forms that have their own syntax, such as `CASE`, `COALESCE`, `GREATEST` and
       `CURRENT_DATE`. `LIKE` and `ILIKE` are the operators `~~` and `~~*`. Through JDBC, write the operator `?` as `??`.
@@ -47,7 +49,7 @@ class FunctionListTest {
             "Window functions",
             "Operators")) {
       var byName = new TreeMap<String, StringJoiner>();
-      for (Overload row : FunctionTable.ROWS) {
+      for (Overload row : Relation.concat(FunctionTable.ROWS, FunctionTable.LATER_ROWS)) {
         if (sectionOf(row).equals(section)) {
           byName.computeIfAbsent(row.name(), _ -> new StringJoiner(", ")).add(arguments(row));
         }

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Runs the SQL that the manual shows, each page in one session.
 class ManualExamplesTest {
   @ParameterizedTest
-  @ValueSource(strings = {"docs/sql/guide.md", "docs/sql/settings.md"})
+  @ValueSource(
+      strings = {"docs/sql/guide.md", "docs/sql/later-releases.md", "docs/sql/settings.md"})
   void everyStatementOfAPageSucceeds(String name) throws IOException {
     Path page =
         Stream.of(name, "../../" + name)

@@ -26,10 +26,21 @@ final class Oracle implements AutoCloseable {
   private String zone = "UTC";
   private Instant time = Instant.EPOCH;
 
+  /// What has been defined, for the server of release 18 that [#orLater] may start.
+  private final List<String> definitions = new ArrayList<>();
+
+  private Optional<Oracle> later = Optional.empty();
+
   Oracle() throws IOException, SQLException {
-    Optional<Path> programs =
-        Postgres.programs().filter(path -> !path.toString().matches(".*/1[6-9]/bin"));
-    Assumptions.assumeTrue(programs.isPresent(), "PostgreSQL 15 is not installed");
+    this(Postgres.programs().filter(path -> !path.toString().matches(".*/1[6-9]/bin")), 15);
+  }
+
+  static Oracle ofRelease18() throws IOException, SQLException {
+    return new Oracle(Postgres.programsOf18(), 18);
+  }
+
+  private Oracle(Optional<Path> programs, int release) throws IOException, SQLException {
+    Assumptions.assumeTrue(programs.isPresent(), "PostgreSQL " + release + " is not installed");
     server = new Postgres(programs.get());
     try (Connection first = server.connect()) {
       first
@@ -48,10 +59,33 @@ final class Oracle implements AutoCloseable {
         TestCatalog.DEFINITIONS
             + "CREATE EXTENSION \"uuid-ossp\";"
             + "SET statement_timeout = '2s'; SET app.audit = 'on'; SET TIME ZONE 'UTC'");
+    definitions.clear();
+  }
+
+  /// Returns the answer of release 18 to a query for which this one lacks the syntax or a function,
+  /// unless the engine lacks it too. Otherwise it returns this release's.
+  Outcome orLater(String sql, Outcome own, Outcome actual) {
+    if (!own.header().matches("ERROR (42601|42883)")
+        || actual.agreesWith(own)
+        || actual.isRefusal()) {
+      return own;
+    }
+
+    try {
+      later = Optional.of(later.isPresent() ? later.get() : ofRelease18());
+    } catch (IOException | SQLException failed) {
+      throw new AssertionError(failed);
+    }
+
+    definitions.forEach(later.get()::define);
+    definitions.clear();
+    later.get().setZone(zone);
+    return later.get().answer(sql);
   }
 
   /// Runs statements that may create types.
   void define(String sql) {
+    definitions.add(sql);
     typeNames.clear();
     rows(sql + "; SELECT oid, typname FROM pg_type")
         .forEach(row -> typeNames.put(Integer.valueOf(row.getFirst()), row.getLast()));
@@ -187,6 +221,10 @@ final class Oracle implements AutoCloseable {
   public void close() throws IOException, SQLException {
     try (server) {
       connection.close();
+    } finally {
+      if (later.isPresent()) {
+        later.get().close();
+      }
     }
   }
 }

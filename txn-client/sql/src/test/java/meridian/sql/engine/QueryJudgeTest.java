@@ -73,6 +73,7 @@ class QueryJudgeTest {
       if (!expected.isUnavailable()) {
         Outcome actual =
             Outcome.ofEngine(sql, TestCatalog.WITHOUT_TABLES, oracle.context()).sorted();
+        expected = actual.isError() ? expected : oracle.orLater(sql, expected, actual).sorted();
         verdicts.add(
             sql,
             expected,

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -36,6 +37,17 @@ public final class Postgres implements AutoCloseable {
         .map(Path::of)
         .filter(directory -> Files.isExecutable(directory.resolve("initdb")))
         .filter(directory -> DriverManager.drivers().anyMatch(Postgres::isItsDriver))
+        .findFirst();
+  }
+
+  /// The directory of version 18's `initdb`: `-Dpostgres18.bin`, or where CI or Debian puts it.
+  public static Optional<Path> programsOf18() {
+    return Stream.concat(
+            Stream.of(System.getProperty("postgres18.bin"), System.getenv("POSTGRES_18_BIN"))
+                .filter(Objects::nonNull),
+            Stream.of("/usr/lib/postgresql/18/bin"))
+        .map(Path::of)
+        .filter(directory -> Files.isExecutable(directory.resolve("initdb")))
         .findFirst();
   }
 

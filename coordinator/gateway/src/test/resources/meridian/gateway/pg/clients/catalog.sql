@@ -19,7 +19,7 @@ select attname, format_type(atttypid, atttypmod), attlen, attalign, attbyval, at
 select indkey, indclass[1], pg_get_expr(indexprs, indrelid), indpred is null, pg_get_indexdef(indexrelid, 2, true) from pg_index where indexrelid = 'archive.one_per_shelf'::regclass;
 select amname, pg_index_column_has_property('book_sold', 2, 'desc'), pg_client_encoding() from (values (403)) v(n), pg_am where oid = n;
 select enumlabel, enumsortorder, enumtypid::regtype from pg_enum order by 2;
-select extname, extversion, extnamespace::regnamespace from pg_extension where extname <> 'plpgsql';
+select extname, extversion, extnamespace::regnamespace from pg_extension where extname <> 'plpgsql' order by 1;
 select schemaname, sequencename, data_type, start_value, max_value, last_value is null from pg_sequences order by 1, 2;
 select * from countdown;
 select * from information_schema.sequences order by sequence_name;

@@ -95,3 +95,8 @@ create view public.resolver as select ip from (values ('10.0.0.10'::inet), ('10.
 create view public.ranked as select max(hops) as longest, array_agg(distinct address::text) as places,
   bool_and(greatest(hops, '{4,NULL}') > hops) as has_higher, bool_and(address::text::bytea like '1_.%') as is_local,
   min(hops::text::int[]) as copied, min(hops[9]) as missing from public.router;
+
+create extension citext;
+create table public.login(email citext primary key check (email like '%@EXAMPLE.com'), role citext default 'Reader' check (role in ('reader', 'admin')));
+create view public.last_admin as select max(email) from public.login where role = 'ADMIN';
+insert into public.login values ('Ada@example.com', 'Admin'), ('_@Example.com', 'admin');

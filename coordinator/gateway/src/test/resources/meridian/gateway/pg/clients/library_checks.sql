@@ -39,3 +39,7 @@ select * from public.first_hop;
 select *, pg_typeof(net), pg_typeof(others) from public.gateway order by ip;
 table public.resolver order by ip;
 table public.ranked;
+table public.last_admin;
+insert into public.login values ('ADA@example.com');
+insert into public.login values ('bob@example.COM') returning *;
+select count(*) from note where body @> '{"pages": 3}';

@@ -163,7 +163,12 @@ record Aggregates(ScalarBinder scalars) {
         throw SqlState.INVALID_COLUMN_REFERENCE.error(
             "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list");
       }
-      order.add(Sorting.order(scalars.coercions().resolved(key), written));
+      // A key that is also an argument has its implicit cast, so `string_agg` sorts citext as text.
+      int place =
+          given.size() == arguments.size() && !key.type().equals(UNKNOWN) ? given.indexOf(key) : -1;
+      order.add(
+          Sorting.order(
+              scalars.coercions().resolved(place < 0 ? key : arguments.get(place)), written));
     }
     // DISTINCT also sorts the arguments, which shows in the result of array_agg.
     for (Scalar argument : clauses.isDistinct() ? arguments : List.<Scalar>of()) {

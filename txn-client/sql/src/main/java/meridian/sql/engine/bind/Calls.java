@@ -57,6 +57,10 @@ record Calls(ScalarBinder scalars) {
 
   private Scalar resolve(Expr.Call call) {
     Arguments arguments = arguments(call);
+    if (LaterForms.hasJsonClauses(call)) {
+      return new LaterForms(scalars).call(call, arguments.values()).orElseThrow();
+    }
+
     List<String> name = Relation.concat(call.qualifier(), List.of(call.name()));
     List<Candidate> all = candidates(name, arguments, call.equals(scalars.binder().called));
     List<Candidate> candidates = Overloads.distinct(all);
@@ -73,11 +77,40 @@ record Calls(ScalarBinder scalars) {
         return other.get();
       }
     }
+    if (exact.isEmpty() && candidates.stream().noneMatch(one -> one.accepts(arguments.types()))) {
+      return later(call, name, arguments);
+    }
+
     Candidate chosen =
         exact.orElseGet(
             () -> Overloads.best(Kind.FUNCTION, call.name(), candidates, arguments.types()));
     Overloads.requireUnique(chosen, all, arguments.types());
+    var _ = new CitextLookup(scalars.binder()).requireVisible(call.qualifier(), chosen);
     return castFunction(chosen, arguments).orElseGet(() -> complete(call, chosen, arguments));
+  }
+
+  /// Binds a call that would fail in PostgreSQL 15, as the later releases do.
+  private Scalar later(Expr.Call call, List<String> name, Arguments arguments) {
+    boolean mayBeBuiltIn = scalars.binder().mayBeBuiltIn(name);
+    Optional<Scalar> form =
+        mayBeBuiltIn && arguments.names().isEmpty() && !arguments.hasVariadic()
+            ? new LaterForms(scalars).call(call, arguments.values())
+            : Optional.empty();
+    if (form.isPresent()) {
+      return form.get();
+    }
+
+    List<Candidate> candidates =
+        FunctionTable.namedLater(call.name()).stream()
+            .filter(_ -> mayBeBuiltIn)
+            .flatMap(
+                row ->
+                    Candidate.of(
+                        row, arguments.values().size(), arguments.names(), arguments.hasVariadic())
+                        .stream())
+            .toList();
+    return complete(
+        call, Overloads.best(Kind.FUNCTION, call.name(), candidates, arguments.types()), arguments);
   }
 
   /// Binds `value.name` as `name(value)`, if there is such a function.
@@ -102,6 +135,10 @@ record Calls(ScalarBinder scalars) {
     var names = new ArrayList<String>();
     boolean hasVariadic = false;
     for (Expr written : isStar(call) ? List.<Expr>of() : call.arguments()) {
+      if (written instanceof Expr.JsonClauses) {
+        continue;
+      }
+
       Expr.Argument argument =
           written instanceof Expr.Argument marked
               ? marked
@@ -131,16 +168,20 @@ record Calls(ScalarBinder scalars) {
   /// @param hasOutputs whether the outputs of a procedure have arguments too, as in CALL
   private List<Candidate> candidates(List<String> name, Arguments arguments, boolean hasOutputs) {
     Binder binder = scalars.binder();
+    List<String> qualifier = name.subList(0, name.size() - 1);
+    List<Overload> ofExtension =
+        new CitextLookup(binder).rows(qualifier, name.getLast(), arguments.types());
     List<Overload> builtIn =
         // The function of uuid-ossp is in whichever schema the extension was created in.
-        name.getLast().equals("uuid_generate_v4") || binder.mayBeBuiltIn(name)
+        name.getLast().equals("uuid_generate_v4")
+                || (ofExtension.isEmpty() ? binder.mayBeBuiltIn(name) : qualifier.isEmpty())
             ? FunctionTable.namedInPostgres(name.getLast())
             : List.of();
     // A catalog also implements the built-in functions that need its names, such as `lastval`.
     Map<Boolean, List<Overload>> byUser =
         binder.catalog.functions(name).stream()
             .collect(Collectors.partitioningBy(row -> row.body() instanceof Body.UserDefined));
-    return Stream.of(byUser.get(false), builtIn, byUser.get(true))
+    return Stream.of(byUser.get(false), builtIn, ofExtension, byUser.get(true))
         .flatMap(List::stream)
         .filter(row -> row.kind() == Kind.FUNCTION)
         .map(row -> hasOutputs ? row : withoutOutputs(row))

@@ -15,6 +15,7 @@ import meridian.sql.engine.functions.Overload.Kind;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.CitextType;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.engine.types.VectorType;
@@ -58,6 +59,10 @@ final class Casts {
   }
 
   static Optional<Overload> row(Type<?> source, Type<?> target) {
+    if (source instanceof CitextType || target instanceof CitextType) {
+      return CitextLookup.cast(source, target);
+    }
+
     for (Overload row : FunctionTable.namedInPostgres(target.name())) {
       if (row.kind().isCast() && row.parameters().getFirst().equals(source)) {
         // A user's type can have the name of a built-in one.

@@ -1,5 +1,6 @@
 package meridian.sql.engine.bind;
 
+import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.ByteaType.BYTEA;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.PseudoType.VOID;
@@ -7,7 +8,8 @@ import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,13 +36,20 @@ final class ChangeBinder {
   private final Scope scope;
   private final Target target;
   private final List<Query.Item> returningItems;
+  private final Statement.RowAliases aliases;
 
   /// The columns of the source after the version and the action.
   private final List<Scalar> values = new ArrayList<>();
 
   private final List<Change.Action> actions = new ArrayList<>();
 
-  private ChangeBinder(Binder binder, Scope scope, From.Table table, List<Query.Item> returning) {
+  private ChangeBinder(
+      Binder binder,
+      Scope scope,
+      From.Table table,
+      List<Query.Item> returning,
+      Statement.RowAliases aliases) {
+    this.aliases = aliases;
     this.binder = binder;
     this.scope = scope;
     this.target = Target.of(binder, table);
@@ -49,7 +58,8 @@ final class ChangeBinder {
 
   static Change bind(Binder binder, Statement.Change written, Scope outer) {
     Scope scope = WithQuery.define(binder, written.with(), outer).inner();
-    var change = new ChangeBinder(binder, scope, written.target(), written.returning());
+    var change =
+        new ChangeBinder(binder, scope, written.target(), written.returning(), written.aliases());
     return switch (written.action()) {
       case Statement.Insert insert -> change.insert(insert);
       case Statement.Update update ->
@@ -62,7 +72,9 @@ final class ChangeBinder {
 
   /// Binds COPY FROM, which supplies values for identity columns, but none for generated ones.
   static Command.Write copy(Binder binder, From.Table table, List<Expr.Name> columns) {
-    var change = new ChangeBinder(binder, Scope.outermost().inner(), table, List.of());
+    var change =
+        new ChangeBinder(
+            binder, Scope.outermost().inner(), table, List.of(), Statement.RowAliases.NONE);
     Target target = change.target;
     target.requireTable(SqlState.WRONG_OBJECT_TYPE, "COPY");
     List<Integer> positions = target.copied(columns);
@@ -91,7 +103,7 @@ final class ChangeBinder {
     addAction(Event.INSERT, withDefaults(rows.values()), UnaryOperator.identity());
     Optional<Change.Conflict> conflict =
         insert.conflict().map(written -> new ConflictBinder(target, scope).bind(written));
-    Optional<Change.Returning> returning = returning(List.of(), List.of());
+    Optional<Change.Returning> returning = returning(List.of(), List.of(), false);
     return finish("INSERT", rows.rows(), noVersion(), Scalars.integer(0), conflict, returning);
   }
 
@@ -150,7 +162,8 @@ final class ChangeBinder {
           new Relation.Filter(
               rows, binder.scalars(inner.in(Clause.WHERE)).condition(where.get(), "WHERE"));
     }
-    Optional<Change.Returning> returning = returning(others.sources(), others.rows().columns());
+    Optional<Change.Returning> returning =
+        returning(others.sources(), others.rows().columns(), false);
     addAction(
         event,
         target.assignments(assignments, row, binder.scalars(inner.in(Clause.SET))),
@@ -171,26 +184,46 @@ final class ChangeBinder {
     Column version = binder.newColumn(BYTEA, NO_MODIFIER);
     FromBinder.Item source = new FromBinder(binder, scope).bind(List.of(merge.source()));
     Scope both = seeing(row, source.sources());
-    var join =
-        new Relation.Join(
-            merge.branches().stream().allMatch(Statement.When::isMatched)
-                ? Relation.Join.Kind.INNER
-                : Relation.Join.Kind.LEFT,
-            source.rows(),
+    Optional<Column> ofSource = Optional.empty();
+    Relation sourceRows = source.rows();
+    if (has(merge, Statement.Match.ONLY_TARGET)) {
+      ofSource = Optional.of(binder.newColumn(BOOL, NO_MODIFIER));
+      sourceRows = extended(sourceRows, new Relation.Definition(ofSource.get(), Constant.TRUE));
+    }
+
+    Relation join =
+        join(
+            merge,
+            sourceRows,
             target.scan(row, version),
             binder.scalars(both.in(Clause.JOIN)).condition(merge.on(), "JOIN/ON"));
+    Scalar lacksTarget = Scalars.isNull(version);
+    Optional<Scalar> lacksSource = ofSource.map(Scalars::isNull);
     Column chosen = binder.newColumn(INT4, NO_MODIFIER);
     var conditions = new ArrayList<Scalar>();
     var choices = new ArrayList<Scalar>();
     for (Statement.When branch : merge.branches()) {
-      Scope inner = branch.isMatched() ? both : scope.seeing(source.sources());
-      Scalar isMissing = Scalars.isNull(version);
+      Scope inner =
+          switch (branch.match()) {
+            case BOTH -> both;
+            case ONLY_SOURCE -> scope.seeing(source.sources());
+            case ONLY_TARGET -> seeing(row, List.of());
+          };
+      Scalar applies =
+          switch (branch.match()) {
+            case BOTH ->
+                Scalars.not(
+                    Scalars.or(
+                        Relation.concat(List.of(lacksTarget), lacksSource.stream().toList())));
+            case ONLY_SOURCE -> lacksTarget;
+            case ONLY_TARGET -> lacksSource.orElseThrow();
+          };
       Scalar condition =
           branch
               .condition()
               .map(one -> binder.scalars(inner.in(Clause.WHERE)).condition(one, "WHEN"))
               .orElse(Constant.TRUE);
-      conditions.add(onlyIf(branch.isMatched() ? Scalars.not(isMissing) : isMissing, condition));
+      conditions.add(onlyIf(applies, condition));
       Scalar number = Scalars.integer(actions.size());
       choices.add(branch.action().isPresent() ? number : new Constant(INT4, null));
       Scalar isChosen = binder.scalars(inner).operator("=", List.of(chosen, number));
@@ -201,23 +234,43 @@ final class ChangeBinder {
     choices.add(new Constant(INT4, null));
     var choice =
         new Relation.Definition(chosen, new Scalar.Case(conditions, choices, INT4, NO_MODIFIER));
-    var rows =
-        new Relation.Project(
-            join,
-            Relation.concat(
-                join.columns().stream().map(Relation.Definition::of).toList(), List.of(choice)));
-    return finish("MERGE", rows, version, chosen, Optional.empty(), Optional.empty());
+    Optional<Change.Returning> returning =
+        returning(source.sources(), source.rows().columns(), true);
+    return finish("MERGE", extended(join, choice), version, chosen, Optional.empty(), returning);
+  }
+
+  private static boolean has(Statement.Merge merge, Statement.Match match) {
+    return merge.branches().stream().anyMatch(branch -> branch.match() == match);
+  }
+
+  /// Keeps the unmatched rows of each side for which a branch exists.
+  private static Relation join(Statement.Merge merge, Relation source, Relation table, Scalar on) {
+    boolean keepsSource = has(merge, Statement.Match.ONLY_SOURCE);
+    if (!has(merge, Statement.Match.ONLY_TARGET)) {
+      return new Relation.Join(
+          keepsSource ? Relation.Join.Kind.LEFT : Relation.Join.Kind.INNER, source, table, on);
+    }
+
+    return new Relation.Join(
+        keepsSource ? Relation.Join.Kind.FULL : Relation.Join.Kind.LEFT, table, source, on);
+  }
+
+  private static Relation extended(Relation rows, Relation.Definition last) {
+    return new Relation.Project(
+        rows,
+        Relation.concat(
+            rows.columns().stream().map(Relation.Definition::of).toList(), List.of(last)));
   }
 
   private static void checkReachable(List<Statement.When> branches) {
-    var exhausted = new HashSet<Boolean>();
+    var exhausted = EnumSet.noneOf(Statement.Match.class);
     for (Statement.When branch : branches) {
-      if (exhausted.contains(branch.isMatched())) {
+      if (exhausted.contains(branch.match())) {
         throw SqlState.SYNTAX_ERROR.error(
             "unreachable WHEN clause specified after unconditional WHEN clause");
       }
       if (branch.condition().isEmpty()) {
-        exhausted.add(branch.isMatched());
+        exhausted.add(branch.match());
       }
     }
   }
@@ -259,23 +312,37 @@ final class ChangeBinder {
   }
 
   /// @param others what it can see besides the changed row, in the columns `ofOthers`
-  private Optional<Change.Returning> returning(List<Source> others, List<Column> ofOthers) {
+  /// @param isOfMerge whether `*` lists those first, and `merge_action()` exists
+  private Optional<Change.Returning> returning(
+      List<Source> others, List<Column> ofOthers, boolean isOfMerge) {
     if (returningItems.isEmpty()) {
       return Optional.empty();
     }
     List<Column> row = target.newRow();
-    ScalarBinder scalars = binder.scalars(seeing(row, others).in(Clause.RETURNING));
+    RowVersions versions = RowVersions.of(target, row);
+    var sources = new ArrayList<>(seeing(row, others).sources());
+    if (isOfMerge) {
+      Collections.rotate(sources, -1);
+      scope.level().mergeAction = Optional.of(versions.action());
+    }
+
+    scope.level().inputs.or(Scalars.ids(versions.columns()));
+    ScalarBinder scalars =
+        binder.scalars(scope.seeing(versions.addedTo(sources, aliases)).in(Clause.RETURNING));
     var outputs = new ArrayList<Output>();
     returningItems.forEach(item -> outputs.addAll(new Selections(scalars).outputs(item)));
     Result result = new Result(Relation.Values.UNIT, outputs).resolved(binder);
     Relation rows = result.project(binder);
     BitSet read = rows.outerColumns();
     List<Column> carried = ofOthers.stream().filter(column -> read.get(column.id())).toList();
+    boolean readsVersions = read.intersects(Scalars.ids(versions.columns()));
+    List<Column> own = readsVersions ? Relation.concat(row, versions.columns()) : row;
     var returning =
         new Change.Returning(
             binder.origins.fields(result.outputs()),
-            new Change.RowQuery(Relation.concat(row, carried), rows),
-            nextOffset());
+            new Change.RowQuery(Relation.concat(own, carried), rows),
+            nextOffset(),
+            readsVersions);
     values.addAll(carried);
     return Optional.of(returning);
   }

@@ -177,7 +177,7 @@ record Coercions(Context context, Parameters parameters, Observer observer) {
     return new Call(isStable ? Forms.VIA_SESSION_TEXT : Forms.VIA_TEXT, target, value);
   }
 
-  private static boolean dependsOnSession(Type<?> type) {
+  static boolean dependsOnSession(Type<?> type) {
     return switch (type.category()) {
       case ARRAY, COMPOSITE, DATETIME, ENUM, PSEUDO, TIMESPAN -> true;
       default -> false;

@@ -25,6 +25,7 @@ import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.OperatorName;
 import meridian.sql.syntax.SqlError;
 
 /// Binds binary operators and the predicates that are built from them.
@@ -36,7 +37,7 @@ record Comparisons(ScalarBinder scalars) {
 
   Scalar infix(Expr.Infix infix) {
     String name = infix.operator();
-    if (name.startsWith("IS ")) {
+    if (name.endsWith(" DISTINCT FROM")) {
       Scalar distinct = distinct(infix.left(), infix.right());
       return name.startsWith("IS NOT") ? Scalars.not(distinct) : distinct;
     }
@@ -73,10 +74,11 @@ record Comparisons(ScalarBinder scalars) {
       }
       pairs.add(pair);
     }
-    if (pairs.size() == 1 || name.equals("=") || name.equals("<>")) {
-      return Scalars.logical(name.equals("="), List.copyOf(pairs));
+    String sign = OperatorName.of(name).sign();
+    if (pairs.size() == 1 || sign.equals("=") || sign.equals("<>")) {
+      return Scalars.logical(sign.equals("="), List.copyOf(pairs));
     }
-    if (!ORDERS.contains(name)) {
+    if (!ORDERS.contains(sign)) {
       throw SqlError.unsupported("the row comparison " + name, "compare the fields one by one");
     }
     // The first pair that is unequal or has a NULL decides.
@@ -85,7 +87,9 @@ record Comparisons(ScalarBinder scalars) {
     Scalar rest = pairs.removeLast();
     for (Call pair : pairs.reversed()) {
       Call decision = Constructors.overLocals(pair);
-      Scalar isEqual = scalars.operator("=", decision.arguments());
+      Scalar isEqual =
+          scalars.operator(
+              name.substring(0, name.length() - sign.length()) + "=", decision.arguments());
       rest =
           new Scalar.Let(
               pair.arguments(),
@@ -146,6 +150,10 @@ record Comparisons(ScalarBinder scalars) {
   }
 
   Scalar test(Expr.Test test) {
+    if (test.predicate().startsWith("IS JSON")) {
+      return new LaterForms(scalars).jsonTest(test);
+    }
+
     boolean isNegated = test.predicate().startsWith("IS NOT ");
     boolean isOfNull = test.predicate().endsWith("NULL");
     Scalar operand =

@@ -65,6 +65,7 @@ record Constructors(ScalarBinder scalars) {
         yield new Call(form, unified.values(), unified.type(), unified.modifier());
       }
       case "nullif" -> nullIf(scalars.operator("=", operands));
+      case "format json" -> new LaterForms(scalars).formatted(operands.getFirst());
       case "grouping" -> new Aggregates(scalars).grouping(operands);
       default -> operands.getFirst();
     };

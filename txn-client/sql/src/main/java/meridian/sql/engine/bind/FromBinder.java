@@ -90,17 +90,11 @@ record FromBinder(Binder binder, Scope scope) {
     return switch (written) {
       case From.Table table -> table(table);
       case From.Derived derived -> {
-        String name =
-            derived
-                .alias()
-                .name()
-                .orElseThrow(
-                    () -> SqlState.SYNTAX_ERROR.error("subquery in FROM must have an alias"));
         Result result =
             new QueryBinder(binder)
                 .bind(derived.query(), scope.seeing(derived.isLateral() ? lateral : List.of()))
                 .resolved(binder);
-        yield named(Result.of(result.project(binder), result.names()), name, derived.alias());
+        yield named(Result.of(result.project(binder), result.names()), "", derived.alias());
       }
       case From.Functions functions ->
           new FunctionItems(binder.scalars(scope.seeing(lateral))).bind(functions, this);
@@ -200,11 +194,16 @@ record FromBinder(Binder binder, Scope scope) {
             : new Constant(TEXT, null));
   }
 
+  /// @param ownName empty for a subquery, which only its alias can name
   Item named(Result result, String ownName, From.Alias alias) {
     String name = alias.name().orElse(ownName);
     List<Output> outputs = renamed(result.outputs(), untyped(alias), name);
     return withWholeRow(
-        result.rows(), List.of(name), outputs, Constructors.row(outputs), List.of());
+        result.rows(),
+        name.isEmpty() ? List.of() : List.of(name),
+        outputs,
+        Constructors.row(outputs),
+        List.of());
   }
 
   private static List<String> untyped(From.Alias alias) {

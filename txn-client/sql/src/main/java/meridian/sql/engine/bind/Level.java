@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Aggregation;
@@ -38,6 +39,9 @@ final class Level {
 
   /// Whether its own FROM names the recursive query that it is part of.
   boolean isRecursive;
+
+  /// The value of `merge_action()`, once the RETURNING of a MERGE is being bound.
+  Optional<Scalar> mergeAction = Optional.empty();
 
   /// Adds a call to a list, unless an equal one is there, and returns the column of its result.
   static Column add(List<Aggregation> calls, Aggregation call) {

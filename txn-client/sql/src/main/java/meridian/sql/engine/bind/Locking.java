@@ -48,8 +48,9 @@ final class Locking {
     }
     List<Scalar> exempt =
         sources.stream()
-            .filter(source -> !clause.tables().isEmpty() && !source.name().isEmpty())
-            .filter(source -> !clause.tables().contains(source.name().getLast()))
+            .filter(_ -> !clause.tables().isEmpty())
+            .filter(
+                source -> clause.tables().stream().noneMatch(name -> source.isNamed(List.of(name))))
             .flatMap(source -> source.wholeRow().stream())
             .toList();
     var locking = new Locking(binder, exempt, waiting(clause), clause.sql().contains("FOR SHARE"));

@@ -15,6 +15,7 @@ import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.functions.Overload.Kind;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
@@ -24,7 +25,9 @@ import meridian.sql.engine.types.Type;
 final class Overloads {
   private Overloads() {}
 
-  static Candidate operator(String name, List<Type<?>> operands) {
+  /// @param others the operators of this name that an extension has
+  static Candidate operator(
+      String name, List<Type<?>> operands, boolean mayBeBuiltIn, List<Overload> others) {
     List<Type<?>> known = operands.stream().filter(type -> !type.equals(UNKNOWN)).toList();
     // Beside a literal, the operator for two values of the other side's type is an exact match.
     List<List<Type<?>>> exact =
@@ -35,13 +38,14 @@ final class Overloads {
             : List.of(operands);
     for (List<Type<?>> types : exact) {
       for (Overload row : FunctionTable.named(name)) {
-        if (row.parameters().equals(types)) {
+        if (mayBeBuiltIn && row.parameters().equals(types)) {
           return Candidate.of(row, types.size(), List.of(), false).orElseThrow();
         }
       }
     }
     List<Candidate> candidates =
-        FunctionTable.namedInPostgres(name).stream()
+        Relation.concat(mayBeBuiltIn ? FunctionTable.namedInPostgres(name) : List.of(), others)
+            .stream()
             .filter(row -> row.parameters().size() == operands.size())
             .flatMap(row -> Candidate.of(row, operands.size(), List.of(), false).stream())
             .toList();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Call;
@@ -29,6 +30,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.OperatorName;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
@@ -99,7 +101,7 @@ record ScalarBinder(Binder binder, Scope scope) {
       case Expr.Subquery subquery -> subquery(subquery);
       case Expr.Default _ ->
           throw SqlState.SYNTAX_ERROR.error("DEFAULT is not allowed in this context");
-      case Expr.Argument _ ->
+      case Expr.Argument _, Expr.JsonClauses _ ->
           throw SqlState.SYNTAX_ERROR.error("only a function has such arguments");
     };
   }
@@ -148,8 +150,17 @@ record ScalarBinder(Binder binder, Scope scope) {
     };
   }
 
-  Call operator(String name, List<Scalar> operands) {
-    Call call = Overloads.operator(name, Coercions.typesOf(operands)).apply(operands, coercions());
+  Call operator(String written, List<Scalar> operands) {
+    OperatorName name = OperatorName.of(written);
+    List<Type<?>> types = Coercions.typesOf(operands);
+    var citext = new CitextLookup(binder);
+    List<Overload> ofExtension = citext.rows(name.qualifier(), name.sign(), types);
+    boolean mayBeBuiltIn =
+        ofExtension.isEmpty()
+            ? binder.mayBeBuiltIn(Relation.concat(name.qualifier(), List.of(name.sign())))
+            : name.qualifier().isEmpty();
+    Candidate chosen = Overloads.operator(name.sign(), types, mayBeBuiltIn, ofExtension);
+    Call call = citext.requireVisible(name.qualifier(), chosen).apply(operands, coercions());
     if (call.function().parameters().equals(List.of(RECORD, RECORD))) {
       Collations.requireShared(operands.getFirst(), operands.getLast());
     }

@@ -81,6 +81,10 @@ record Scope(
         || outer.filter(Scope::hasTable).isPresent();
   }
 
+  Optional<Scalar> mergeAction() {
+    return level.mergeAction.or(() -> outer.flatMap(Scope::mergeAction));
+  }
+
   Optional<WithQuery> withQuery(String name) {
     return Optional.ofNullable(withQueries.get(name))
         .or(() -> outer.flatMap(scope -> scope.withQuery(name)));

@@ -46,6 +46,11 @@ public interface Catalog {
 
   boolean hasSchema(String name);
 
+  /// Whether names without a schema are looked up in this one.
+  default boolean searches(String schema) {
+    return true;
+  }
+
   /// Returns a name without its database, which must be this catalog's.
   default List<String> local(List<String> name) {
     if (name.size() > 2) {

@@ -3,6 +3,7 @@ package meridian.sql.engine.change;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -181,14 +182,10 @@ final class ChangeOperator {
 
     private void take(Step step) {
       frame.context().checkCanceled();
-      Optional<StoredRow> row = after.forRow(++number, () -> apply(step, changes, frame));
+      Optional<Changed> row = after.forRow(++number, () -> apply(step, changes, frame));
       count += row.isPresent() ? 1 : 0;
       if (row.isPresent() && returning.isPresent()) {
-        int offset = change.returning().orElseThrow().offset();
-        returning
-            .get()
-            .run(row.get().values(), width(), step.source(), offset, frame)
-            .forEach(returned);
+        returned(row.get(), step, frame).forEach(returned);
       }
     }
   }
@@ -245,8 +242,32 @@ final class ChangeOperator {
     return row;
   }
 
+  /// A row after its change, or a deleted one, with the version that it replaces.
+  private record Changed(Optional<StoredRow> old, StoredRow row) {}
+
+  private List<@Nullable Object[]> returned(Changed changed, Step step, Frame frame) {
+    Change.Returning clause = change.returning().orElseThrow();
+    int width = width();
+    @Nullable Object[] own = changed.row().values();
+    if (clause.readsVersions()) {
+      own = Arrays.copyOf(own, 2 * width + 2);
+      System.arraycopy(changed.old().orElse(changed.row()).values(), 0, own, width, width);
+      own[2 * width] = changed.old().isPresent();
+      own[2 * width + 1] = step.action().event() != Event.DELETE;
+    }
+
+    return returning
+        .orElseThrow()
+        .run(
+            own,
+            clause.readsVersions() ? own.length : width,
+            step.source(),
+            clause.offset(),
+            frame);
+  }
+
   /// Returns the row for RETURNING, if one was changed.
-  private Optional<StoredRow> apply(Step step, RowChanges changes, Frame frame) {
+  private Optional<Changed> apply(Step step, RowChanges changes, Frame frame) {
     @Nullable Object[] values = step.proposal().values();
     if (step.action().event() == Event.INSERT) {
       return changes.prepareInsert(values).flatMap(row -> insert(row, changes, frame));
@@ -259,16 +280,18 @@ final class ChangeOperator {
       }
       return Optional.empty();
     }
-    return step.action().event() == Event.UPDATE
-        ? changes.update(changes.unchanged(old), values, step.action().positions())
-        : changes.delete(changes.unchanged(old));
+    Optional<StoredRow> row =
+        step.action().event() == Event.UPDATE
+            ? changes.update(changes.unchanged(old), values, step.action().positions())
+            : changes.delete(changes.unchanged(old));
+    return row.map(one -> new Changed(step.proposal().old(), one));
   }
 
-  private Optional<StoredRow> insert(@Nullable Object[] row, RowChanges changes, Frame frame) {
+  private Optional<Changed> insert(@Nullable Object[] row, RowChanges changes, Frame frame) {
     Optional<StoredRow> existing =
         change.conflict().flatMap(conflict -> changes.conflicting(row, conflict.indexes()));
     if (existing.isEmpty()) {
-      return Optional.of(changes.insert(row));
+      return Optional.of(new Changed(Optional.empty(), changes.insert(row)));
     }
     if (upsert.isEmpty()) {
       return Optional.empty();
@@ -286,7 +309,8 @@ final class ChangeOperator {
         .flatMap(
             values ->
                 changes.updateInPlace(
-                    old, assigned(old.values(), action, values), action.positions()));
+                    old, assigned(old.values(), action, values), action.positions()))
+        .map(updated -> new Changed(existing, updated));
   }
 
   private int width() {

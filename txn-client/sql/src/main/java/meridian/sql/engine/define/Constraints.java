@@ -28,6 +28,8 @@ import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.CitextType;
 import meridian.sql.engine.types.FloatType;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.SqlState;
@@ -437,13 +439,17 @@ record Constraints(Draft draft) {
       if (own.equals(parent) || TypeChanges.areStoredAlike(own, parent)) {
         continue;
       }
+      if (own instanceof CitextType && parent.category() == Category.STRING) {
+        throw SqlError.unsupported(
+            "a foreign key from citext to " + parent, "give both columns one type");
+      }
       boolean isComparable =
           own.category() == parent.category()
               && switch (own.category()) {
                 case NUMERIC ->
                     !(parent instanceof IntegerType)
                         && !(parent.equals(NUMERIC) && own instanceof FloatType);
-                case STRING, NETWORK -> true;
+                case STRING, NETWORK -> !(parent instanceof CitextType);
                 case DATETIME -> isDay(own) && isDay(parent);
                 default -> false;
               };

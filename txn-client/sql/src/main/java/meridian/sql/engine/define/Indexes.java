@@ -16,6 +16,7 @@ import meridian.sql.catalog.IndexExpressions.Term;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.functions.GinTerms;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Normalizer;
@@ -25,6 +26,7 @@ import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.CitextType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
@@ -41,7 +43,7 @@ record Indexes(Draft draft) {
 
   private static final int KEYS_MAX = 32;
   private static final Set<String> ORDERED = Set.of("btree", "hash", "brin");
-  private static final Set<String> RECORDED = Set.of("gin", "gist");
+  private static final Set<String> UNORDERED = Set.of("gin", "gist");
 
   void create(SchemaStatement.CreateIndex statement) {
     Names.Entry entry = draft.lookup().relation(statement.table());
@@ -100,6 +102,17 @@ record Indexes(Draft draft) {
                 i -> withoutDefaults(statement.keys().get(i).operatorClass(), keys.get(i).value()))
             .toList();
     String method = statement.method().equals("btree") ? "" : statement.method();
+    boolean isInverted =
+        method.equals("gin")
+            && keys.size() == 1
+            && GinTerms.ofStored(keys.getFirst().value().type(), classes.getFirst()).isPresent();
+    if (!hasEntries && !isInverted) {
+      draft.warn(
+          "this "
+              + method
+              + " index is recorded in the catalog, but has no entries: queries give the same results, and are no faster");
+    }
+
     Optional<IndexExpressions> computed =
         isPlain
             ? Optional.empty()
@@ -107,7 +120,7 @@ record Indexes(Draft draft) {
                 new IndexExpressions(
                     keys.stream().map(key -> new Term(key.stored())).toList(),
                     predicate.map(one -> new Term(one.stored())),
-                    hasEntries ? "" : method,
+                    hasEntries ? "" : isInverted ? IndexExpressions.INVERTED : method,
                     classes));
     IndexDefinition.Kind kind =
         statement.isUnique() ? unique(statement.options()) : IndexDefinition.Kind.PLAIN;
@@ -129,6 +142,11 @@ record Indexes(Draft draft) {
   /// Leaves out the collation and the operator class that a key has anyway.
   private static String withoutDefaults(String clauses, Scalar key) {
     Type<?> type = key.type();
+    if (type.base() instanceof CitextType && clauses.contains("_ops")) {
+      // It would compare the keys as texts.
+      throw SqlError.unsupported(
+          "an operator class for citext", "leave it out, or index a cast to text");
+    }
     if (clauses.startsWith("COLLATE ")) {
       Columns.requireCollatable(type);
     }
@@ -151,10 +169,10 @@ record Indexes(Draft draft) {
         .relation(table, Relation.concat(keys, statement.options().included()), "idx");
   }
 
-  /// Returns whether an index of the statement's method has entries.
+  /// Returns whether an index of the statement's method has one entry for each row.
   private boolean checkMethod(SchemaStatement.CreateIndex statement) {
     String method = statement.method();
-    if (!ORDERED.contains(method) && !RECORDED.contains(method)) {
+    if (!ORDERED.contains(method) && !UNORDERED.contains(method)) {
       throw method.equals("spgist")
           ? SqlError.unsupported("the index method spgist", "use btree")
           : SqlState.UNDEFINED_OBJECT.error("access method \"%s\" does not exist", method);
@@ -163,12 +181,7 @@ record Indexes(Draft draft) {
         || (method.equals("hash") && statement.keys().size() > 1)) {
       throw SqlError.unsupported("this kind of " + method + " index", "use btree");
     }
-    if (RECORDED.contains(method)) {
-      draft.warn(
-          "a "
-              + method
-              + " index is recorded in the catalog, but has no entries: queries give the same results, and are no faster");
-    }
+
     return ORDERED.contains(method);
   }
 

@@ -44,7 +44,7 @@ record Lookup(Draft draft) {
           routine.source().isProcedure() ? Kind.PROCEDURE : Kind.FUNCTION;
       case Definition.Trigger _ -> Kind.TRIGGER;
       case Definition.Schema _ -> Kind.SCHEMA;
-      case Definition.Extension _ -> Kind.EXTENSION;
+      case Definition.Extension _, Definition.Citext _ -> Kind.EXTENSION;
       case Definition.Unknown unknown ->
           throw SqlError.unsupported(
               "the format " + unknown.format() + " of " + unknown.name(), "upgrade this program");
@@ -85,9 +85,7 @@ record Lookup(Draft draft) {
             .orElse(Part.PUBLIC);
       }
       case EXTENSION ->
-          whole(
-              named(Definition.Extension.class, name.getFirst())
-                  .orElseThrow(() -> undefined("extension", name)));
+          whole(extension(name.getFirst()).orElseThrow(() -> undefined("extension", name)));
       case TYPE, DOMAIN -> whole(type(name, target.kind()));
       case FUNCTION, PROCEDURE, ROUTINE -> whole(routine(name, target.parameters(), target.kind()));
       case TRIGGER -> whole(trigger(relation(target.table()).definition(), name.getFirst()));
@@ -116,6 +114,12 @@ record Lookup(Draft draft) {
 
   <T extends Definition.Auxiliary> Optional<T> named(Class<T> kind, String name) {
     return draft.stored().all(kind).stream().filter(one -> one.name().equals(name)).findFirst();
+  }
+
+  Optional<? extends Definition> extension(String name) {
+    return name.equals(Definition.Citext.NAME)
+        ? draft.stored().all(Definition.Citext.class).stream().findFirst()
+        : named(Definition.Extension.class, name);
   }
 
   void requireSchema(String name) {
@@ -191,6 +195,9 @@ record Lookup(Draft draft) {
     Definition type = draft.names().type(name).orElseThrow(() -> undefined("type", name));
     if (kind == Kind.DOMAIN && !(type instanceof Definition.Domain)) {
       throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a domain", name.getLast());
+    }
+    if (type instanceof Definition.Citext) {
+      throw SqlError.unsupported("changing the type citext", "it belongs to its extension");
     }
     if (!(type instanceof Definition.UserType)) {
       throw SqlError.unsupported(

@@ -16,7 +16,7 @@ import meridian.sql.syntax.Token;
 record Namespaces(Draft draft) {
   /// Those whose functions that Meridian has are built in.
   private static final Set<String> EXTENSIONS =
-      Set.of("btree_gin", "btree_gist", "uuid-ossp", "pgcrypto");
+      Set.of("btree_gin", "btree_gist", Definition.Citext.NAME, "uuid-ossp", "pgcrypto");
 
   /// PostgreSQL creates the elements of a schema in this order.
   private static final List<Class<?>> ELEMENT_ORDER =
@@ -95,8 +95,7 @@ record Namespaces(Draft draft) {
 
   void create(SchemaStatement.CreateExtension statement) {
     String name = statement.name();
-    if (name.equals("plpgsql")
-        || draft.lookup().named(Definition.Extension.class, name).isPresent()) {
+    if (name.equals("plpgsql") || draft.lookup().extension(name).isPresent()) {
       draft.failUnless(
           statement.ifNotExists(),
           SqlState.DUPLICATE_OBJECT.error("extension \"%s\" already exists", name));
@@ -113,6 +112,12 @@ record Namespaces(Draft draft) {
     if (schema.equals(Temporary.SCHEMA)) {
       throw SqlError.unsupported("an extension in the temporary schema", "use another schema");
     }
-    draft.put(new Definition.Extension(draft.nextNumber(), name, schema));
+    if (name.equals(Definition.Citext.NAME)) {
+      draft.put(
+          new Definition.Citext(
+              draft.nextNumber(), new UserTypes(draft).created(List.of(schema, name)).stored()));
+    } else {
+      draft.put(new Definition.Extension(draft.nextNumber(), name, schema));
+    }
   }
 }

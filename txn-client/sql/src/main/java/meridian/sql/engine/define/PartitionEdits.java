@@ -22,6 +22,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Ascii;
+import meridian.sql.engine.types.CitextType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
@@ -72,6 +73,9 @@ record PartitionEdits(Draft draft) {
     var field = new Field("partition key", value.type(), value.modifier());
     Columns.requireConcrete(field);
     new Indexes(draft).checkKeys(List.of(field));
+    if (value.type().base() instanceof CitextType) {
+      throw SqlError.unsupported("partitioning by citext", "partition by lower() of the column");
+    }
     if (strategy == PartitionClause.Strategy.HASH && !PartitionBounds.canHash(value.type())) {
       throw SqlError.unsupported(
           "partitioning by the hash of type " + value.type(), "use an integer, a text or a UUID");

@@ -46,7 +46,7 @@ record Renames(Draft draft) {
                     renameIndex(table, table.index(index).orElseThrow(), to);
                 case Definition.Schema schema -> renameSchema(schema, to);
                 case Definition.Trigger trigger -> renameTrigger(trigger, to);
-                case Definition.Extension _ ->
+                case Definition.Extension _, Definition.Citext _ ->
                     throw SqlState.SYNTAX_ERROR.error("an extension cannot be renamed");
                 case Definition other -> {
                   QualifiedName name = draft.naming().in(draft.names().of(other).schema(), to);
@@ -98,6 +98,11 @@ record Renames(Draft draft) {
           draft.put(sequence.identified(sequence.number(), stored));
       case Definition.Routine old ->
           draft.put(new Definition.Routine(old.number(), stored, old.source(), old.comment()));
+      // Stored texts can name its operators with their schema.
+      case Definition.Citext _ ->
+          throw SqlError.unsupported(
+              "giving citext another schema",
+              "create the extension in the schema in which it is to stay");
       case Definition.UserType type -> {
         var dependencies = new Dependencies(draft.catalog());
 

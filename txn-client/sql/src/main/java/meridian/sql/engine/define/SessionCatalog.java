@@ -114,6 +114,11 @@ public final class SessionCatalog implements Schemas {
   }
 
   @Override
+  public boolean searches(String schema) {
+    return visible.searches(schema);
+  }
+
+  @Override
   public String printed(String expression) {
     return bound.printer().expression(expression);
   }

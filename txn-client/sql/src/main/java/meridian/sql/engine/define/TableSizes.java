@@ -5,9 +5,11 @@ import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.Steps;
+import meridian.sql.engine.functions.GinTerms;
 import meridian.txn.Entry;
 
 /// Finds out how large tables are, by reading their first rows.
@@ -25,7 +27,14 @@ record TableSizes(Definer definer, Definer.Step step, int rowsMax, boolean mayRe
 
   @Override
   public boolean isTooLargeToClear(TableDefinition table) {
-    int keysPerRow = table.indexNumbers().size() * (1 + table.keys().mirrors().size());
+    long inverted =
+        table.indexes().stream()
+            .flatMap(index -> index.computed().stream())
+            .filter(IndexExpressions::isInverted)
+            .count();
+    long keysPerRow =
+        (table.indexNumbers().size() + inverted * GinTerms.TERMS_MAX)
+            * (1 + table.keys().mirrors().size());
     int rows = (int) Math.min(Limits.TXN_KEYS_MAX, (long) CLEARED_STEPS * rowsMax / keysPerRow);
     return mayRenumber
         && !table.isTemporary()

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.engine.deparse.Term.Form;
 import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.syntax.Expr;
@@ -29,6 +30,13 @@ record CallText(ExpressionText expressions) {
   }
 
   Term call(Expr.Call call, Scalar value) {
+    if (call.name().matches("json_(array|object)(agg)?")
+        && call.qualifier().isEmpty()
+        && !(value instanceof Scalar.Call ordinary
+            && FunctionTable.named("json_object").contains(ordinary.function()))) {
+      throw new Unprintable("a JSON constructor");
+    }
+
     List<Expr> arguments = call.arguments();
     if (value instanceof Scalar.Call bound && bound.is(Forms.FIELD)) {
       return expressions.field(arguments.getFirst(), call.name());
@@ -59,7 +67,10 @@ record CallText(ExpressionText expressions) {
     return Optional.ofNullable(
         switch (keyword) {
           case "AT" ->
-              Piece.of("(", at(all, 1).operand(), " AT TIME ZONE ", at(all, 0).operand(), ")");
+              all.size() == 1
+                  ? Piece.of("(", at(all, 0).operand(), " AT LOCAL)")
+                  : Piece.of(
+                      "(", at(all, 1).operand(), " AT TIME ZONE ", at(all, 0).operand(), ")");
           case "OVERLAPS" ->
               Piece.of(
                   "((",
@@ -143,6 +154,16 @@ record CallText(ExpressionText expressions) {
         subject()
             .definition(call.qualifier())
             .map(subject().catalog.printer()::name)
+            .or(
+                () ->
+                    call.arguments().stream()
+                        .findFirst()
+                        .filter(subject().bindings::isBound)
+                        .flatMap(
+                            first ->
+                                subject()
+                                    .extensionPrefix(call.name(), subject().bindings.value(first)))
+                        .map(prefix -> prefix + call.name()))
             .orElseGet(
                 () ->
                     Stream.concat(

@@ -9,6 +9,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.OperatorName;
 
 /// Prints binary operators and predicates, in the forms to which PostgreSQL's parser reduces them.
 record ComparisonText(ExpressionText expressions) {
@@ -26,12 +27,12 @@ record ComparisonText(ExpressionText expressions) {
   }
 
   Term infix(Expr.Infix infix, boolean isNegated) {
-    String operator = (isNegated ? "!" : "") + infix.operator();
+    String operator = (isNegated ? "!" : "") + OperatorName.of(infix.operator()).sign();
     if (operator.startsWith("IS ")) {
       return distinct(infix.left(), infix.right(), operator.startsWith("IS NOT"));
     }
     if (infix.left() instanceof Expr.Row && isScalarQuery(infix.right())) {
-      return withQuery(infix.left(), operator, infix.right());
+      return withQuery(infix.left(), shown(operator, infix.left(), 0), infix.right());
     }
     return comparison(infix.left(), 0, operator, infix.right(), 0);
   }
@@ -41,7 +42,7 @@ record ComparisonText(ExpressionText expressions) {
     if (!(left instanceof Expr.Row a && right instanceof Expr.Row b)) {
       return Term.infix(
           expressions.converted(left, leftBinding, true),
-          operator,
+          shown(operator, expressions.subject().bindings.value(left, leftBinding)),
           expressions.converted(right, rightBinding, true));
     }
     List<Term> lefts = expressions.fields(a.fields(), true);
@@ -50,13 +51,39 @@ record ComparisonText(ExpressionText expressions) {
       return new Term(
           Form.OTHER,
           Piece.of(
-              "(ROW(", Piece.list(lefts), ") " + operator + " ROW(", Piece.list(rights), "))"));
+              "(ROW(",
+              Piece.list(lefts),
+              ") " + shown(operator, left, 0) + " ROW(",
+              Piece.list(rights),
+              "))"));
     }
     return Term.logical(
         operator.equals("=") ? Form.AND : Form.OR,
         IntStream.range(0, lefts.size())
-            .mapToObj(i -> Term.infix(lefts.get(i), operator, rights.get(i)))
+            .mapToObj(i -> Term.infix(lefts.get(i), shown(operator, left, i), rights.get(i)))
             .toList());
+  }
+
+  private String shown(String operator, Scalar left) {
+    return expressions
+        .subject()
+        .extensionPrefix(operator, left)
+        .filter(prefix -> !prefix.isEmpty())
+        .map(prefix -> "OPERATOR(" + prefix + operator + ")")
+        .orElse(operator);
+  }
+
+  /// Returns an operator as it applies to a value, or to a field of a row constructor.
+  private String shown(String operator, Expr left, int field) {
+    return shown(
+        operator,
+        left instanceof Expr.Row row
+            ? row.fields().stream()
+                .flatMap(one -> expressions.expanded(one, true).stream())
+                .toList()
+                .get(field)
+                .bound()
+            : expressions.subject().bindings.value(left));
   }
 
   private Term distinct(Expr left, Expr right, boolean isNegated) {
@@ -164,7 +191,7 @@ record ComparisonText(ExpressionText expressions) {
 
   /// The parser has turned NOT LIKE ANY into the negation of LIKE ALL.
   Term quantified(Expr.Quantified some, boolean isNegated) {
-    String operator = (isNegated ? "!" : "") + some.operator();
+    String operator = (isNegated ? "!" : "") + OperatorName.of(some.operator()).sign();
     boolean isAll = some.isAll() != isNegated;
     if (!isScalarQuery(some.set())) {
       Term array = expressions.shown(some.set());
@@ -176,9 +203,10 @@ record ComparisonText(ExpressionText expressions) {
       }
       return withArray(some.operand(), operator, isAll, array);
     }
+    String sign = shown(operator, some.operand(), 0);
     return withQuery(
         some.operand(),
-        isAll ? operator + " ALL" : operator.equals("=") ? "IN" : operator + " ANY",
+        isAll ? sign + " ALL" : sign.equals("=") ? "IN" : sign + " ANY",
         some.set());
   }
 
@@ -187,7 +215,9 @@ record ComparisonText(ExpressionText expressions) {
         Form.OTHER,
         Piece.of(
                 expressions.shown(operand).operand(),
-                " " + operator + (isAll ? " ALL (" : " ANY ("),
+                " "
+                    + shown(operator, expressions.subject().bindings.value(operand))
+                    + (isAll ? " ALL (" : " ANY ("),
                 array.operand(),
                 ")")
             .explicit());

@@ -16,6 +16,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.OperatorName;
 
 /// Prints the expressions of one query. PostgreSQL shows an implicit cast in some places, such as
 /// the arguments of a call, and hides it in others. A literal always gets its type.
@@ -105,7 +106,9 @@ record ExpressionText(Subject subject, Namespace names) {
       case Expr.Star _ when value instanceof Scalar.Column -> values().column(value, "");
       case Expr.Prefix not when not.operator().equals("NOT") -> comparisons.negation(not);
       case Expr.Prefix(_, String operator, Expr operand) ->
-          new Term(Form.OPERATOR, Piece.of(operator, " ", shown(operand).operand()).explicit());
+          new Term(
+              Form.OPERATOR,
+              Piece.of(OperatorName.of(operator).sign(), " ", shown(operand).operand()).explicit());
       case Expr.Infix infix -> comparisons.infix(infix, false);
       case Expr.Logical logical ->
           Term.logical(

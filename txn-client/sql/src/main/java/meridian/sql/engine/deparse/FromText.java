@@ -42,7 +42,7 @@ record FromText(Subject subject, Namespace names) {
               relation(table)
                   .map(one -> subject.catalog.names().of(one).name())
                   .orElse(table.name().getLast()));
-      case From.Derived derived -> declare(derived, derived.alias(), "");
+      case From.Derived derived -> declare(derived, derived.alias(), "unnamed_subquery");
       case From.Functions functions ->
           declare(
               functions, functions.alias(), subject.binder.nameOf(functions.calls().getFirst()));

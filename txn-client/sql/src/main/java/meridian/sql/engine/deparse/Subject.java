@@ -10,9 +10,13 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.functions.CitextFunctions;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.StoredQuery;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.types.CitextType;
+import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Token;
 
@@ -44,6 +48,15 @@ final class Subject {
         .flatMap(first -> StoredSql.number(first).stream().boxed())
         .map(catalog.stored()::get)
         .findFirst();
+  }
+
+  /// Returns what must precede the name of an operator or a function if it is that of `citext`.
+  Optional<String> extensionPrefix(String name, Scalar firstArgument) {
+    return bindings.converted(firstArgument).orElse(firstArgument).type() instanceof CitextType type
+            && CitextFunctions.has(name)
+        ? Optional.of(
+            catalog.searches(type.schema()) ? "" : Identifiers.quoteIdent(type.schema()) + ".")
+        : Optional.empty();
   }
 
   /// Returns the tokens from an offset on, which tell what the syntax tree leaves out.

@@ -46,6 +46,7 @@ record CommentPrinter(BoundCatalog catalog) {
     return switch (catalog.stored().definitions().get(comment.owner())) {
       case null -> "SCHEMA public";
       case Definition.Schema schema -> "SCHEMA " + quoteIdent(schema.name());
+      case Definition.Citext _ -> "EXTENSION " + Definition.Citext.NAME;
       case Definition.Extension extension -> "EXTENSION " + quoteIdent(extension.name());
       case Definition.Sequence sequence -> "SEQUENCE " + name(sequence);
       case Definition.Trigger trigger ->

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import meridian.client.Database;
 import meridian.client.Snapshot;
@@ -19,6 +20,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.define.SessionCatalog;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Token;
 
 /// Writes the statements that recreate a database or a table, from one snapshot. As in the scripts
@@ -91,6 +93,14 @@ public final class Dump {
     if (hasFunctions) {
       statement("SET check_function_bodies = false");
     }
+    // Definitions use the operators of citext without naming their schema.
+    Optional<String> searched =
+        definitions.stream()
+            .filter(Definition.Citext.class::isInstance)
+            .findFirst()
+            .map(type -> catalog.names().of(type).schema());
+    searched.ifPresent(schema -> statement("SET search_path = " + Identifiers.quoteIdent(schema)));
+
     var tables = new ArrayList<TablePrinter>();
     for (Definition definition : definitions) {
       if (definition instanceof TableDefinition table) {
@@ -136,6 +146,7 @@ public final class Dump {
     var comments = new CommentPrinter(catalog);
     comments.of(definitions).forEach(this::statement);
     comments.ofDefaultSchema().forEach(this::statement);
+    searched.ifPresent(_ -> statement("RESET search_path"));
     tables.forEach(table -> confirm(table.table()));
   }
 

@@ -74,6 +74,10 @@ public record SchemaPrinter(BoundCatalog catalog) {
           List.of(
               "CREATE EXTENSION IF NOT EXISTS %s WITH SCHEMA %s"
                   .formatted(quoteIdent(extension.name()), quoteIdent(extension.schema())));
+      case Definition.Citext type ->
+          List.of(
+              "CREATE EXTENSION IF NOT EXISTS citext WITH SCHEMA "
+                  + quoteIdent(catalog.names().of(type).schema()));
       case Definition.Tablespace tablespace -> List.of(tablespace(tablespace));
       case Definition.Domain domain -> List.of(domain(domain));
       case Definition.CompositeType type ->

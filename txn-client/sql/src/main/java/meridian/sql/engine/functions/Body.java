@@ -35,9 +35,9 @@ public sealed interface Body {
   /// are the same for all rows, and [Accumulator#result] receives them too.
   interface OrderedSet<R> extends Aggregate<R> {}
 
-  /// A function that stands for an expression, in which `a`, `b` and `c` are its arguments, each at
-  /// most once. The binder puts the expression in place of the call, as PostgreSQL's planner does,
-  /// so that the call is as volatile and as strict as the expression is for its actual types.
+  /// A function that stands for an expression, in which `a`, `b` and so on are its arguments, each
+  /// at most once. The binder puts the expression in place of the call, as PostgreSQL's planner
+  /// does, so that the call is as volatile and as strict as the expression is for its actual types.
   record Inline(String expression) implements Body {}
 
   /// Marks the body of a user's function, which can run statements and so needs a transaction.

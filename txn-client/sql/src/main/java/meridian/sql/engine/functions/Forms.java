@@ -190,7 +190,7 @@ public final class Forms {
     return form(name, Volatility.IMMUTABLE, false, body);
   }
 
-  private static Overload form(String name, Volatility volatility, boolean isStrict, Body body) {
+  static Overload form(String name, Volatility volatility, boolean isStrict, Body body) {
     return new Overload(
         Overload.Kind.FUNCTION,
         name,

@@ -58,6 +58,9 @@ public final class FunctionTable {
   public static final List<Overload> ROWS =
       Stream.of(SELF_CONTAINED_ROWS, SYSTEM_ROWS, COORDINATION_ROWS).flatMap(List::stream).toList();
 
+  /// The additions of PostgreSQL 16 to 18, which the catalogs do not list.
+  public static final List<Overload> LATER_ROWS = declare(List.of(LaterFunctions::declare));
+
   private static final Set<String> SYSTEM_NAMES =
       SYSTEM_ROWS.stream()
           .filter(row -> row.kind() == Overload.Kind.FUNCTION)
@@ -86,6 +89,10 @@ public final class FunctionTable {
   /// Returns the rows of every kind that have this name.
   public static List<Overload> named(String name) {
     return BY_NAME.getOrDefault(name, List.of());
+  }
+
+  public static List<Overload> namedLater(String name) {
+    return LATER_ROWS.stream().filter(row -> row.name().equals(name)).toList();
   }
 
   /// Returns the rows of [#named], and after them those that only PostgreSQL has.

@@ -10,7 +10,10 @@ import static meridian.sql.engine.types.RecordType.RECORD;
 import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import meridian.sql.engine.json.Json;
 import meridian.sql.engine.json.JsonText;
@@ -22,10 +25,19 @@ import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.TextType;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// The functions and aggregates that build `json` and `jsonb` from other values.
-final class JsonBuilders {
+public final class JsonBuilders {
+  /// The choices that PostgreSQL 16 has added.
+  public record Options(boolean skipsNulls, boolean hasUniqueKeys) {
+    /// Returns what the name of an aggregate with these options ends with.
+    String suffix() {
+      return (hasUniqueKeys ? "_unique" : "") + (skipsNulls ? "_strict" : "");
+    }
+  }
+
   private JsonBuilders() {}
 
   static void declare(Rows rows) {
@@ -39,6 +51,60 @@ final class JsonBuilders {
         .stable();
     declare(rows, JSON, TextBuilder::new);
     declare(rows, JSONB, TreeBuilder::new);
+  }
+
+  static void declareLater(Rows rows) {
+    declareLater(rows, JSON, TextBuilder::new);
+    declareLater(rows, JSONB, TreeBuilder::new);
+  }
+
+  private static <J> void declareLater(Rows rows, Type<J> type, Function<Shape, Builder<J>> start) {
+    var strict = new Options(true, false);
+    rows.function(type.name() + "_agg" + strict.suffix(), ANYELEMENT)
+        .aggregates(type, () -> start.apply(Shape.AGGREGATED_ARRAY).with(strict))
+        .acceptsNulls();
+    for (Options options : List.of(strict, new Options(false, true), new Options(true, true))) {
+      rows.function(type.name() + "_object_agg" + options.suffix(), ANY, ANY)
+          .aggregates(type, () -> start.apply(Shape.AGGREGATED_OBJECT).with(options))
+          .acceptsNulls();
+    }
+  }
+
+  /// Returns the function behind JSON_OBJECT, JSON_ARRAY, or the aggregate of either.
+  public static Overload constructor(
+      String name, Type<?> type, Options options, Overload.Volatility volatility) {
+    boolean isAggregate = name.endsWith("agg");
+    Shape shape =
+        name.contains("object")
+            ? isAggregate ? Shape.AGGREGATED_OBJECT : Shape.OBJECT
+            : isAggregate ? Shape.AGGREGATED_ARRAY : Shape.ARRAY;
+    var recipe = new Recipe(type, shape, options);
+    return Forms.form(
+        name, volatility, false, isAggregate ? new OfRows(recipe) : new OfArguments(recipe));
+  }
+
+  /// What a constructor builds. Equal calls have equal bodies, so they match in GROUP BY or an
+  /// index.
+  private record Recipe(Type<?> type, Shape shape, Options options) {
+    @SuppressWarnings("unchecked")
+    Builder<Object> start() {
+      Builder<?> builder = type.equals(JSON) ? new TextBuilder(shape) : new TreeBuilder(shape);
+      return (Builder<Object>) builder.with(options);
+    }
+  }
+
+  private record OfArguments(Recipe recipe) implements Body.General<Object> {
+    @Override
+    public Object apply(Call call) {
+      return recipe.start().addArguments(call).build();
+    }
+  }
+
+  private record OfRows(Recipe recipe) implements Body.Aggregate<Object> {
+    @Override
+    public Accumulator<Object> start() {
+      return recipe.start();
+    }
   }
 
   private static JsonText toJson(Call call) {
@@ -122,9 +188,24 @@ final class JsonBuilders {
   private abstract static class Builder<J> implements Accumulator<J> {
     final Shape shape;
     private boolean hasRows;
+    private boolean skipsNulls;
+
+    /// The keys so far, if they must be unique.
+    private Optional<Set<String>> keys = Optional.empty();
+
+    private SqlState ofNullKey = SqlState.INVALID_PARAMETER_VALUE;
 
     Builder(Shape shape) {
       this.shape = shape;
+    }
+
+    final Builder<J> with(Options options) {
+      skipsNulls = options.skipsNulls();
+      keys = options.hasUniqueKeys() ? Optional.of(new HashSet<>()) : Optional.empty();
+
+      // PostgreSQL 16 has also changed this code, but only for json.
+      ofNullKey = this instanceof TextBuilder ? SqlState.NULL_VALUE_NOT_ALLOWED : ofNullKey;
+      return this;
     }
 
     /// @param key is ignored in an array
@@ -138,15 +219,30 @@ final class JsonBuilders {
             "argument list must have even number of elements");
       }
       for (int i = 0; i < call.count(); i++) {
+        if (shape == Shape.OBJECT
+            && this instanceof TextBuilder
+            && skipsNulls
+            && keys.isEmpty()
+            && call.isNull(i + 1)) {
+          i++; // Only here does PostgreSQL not even check the key.
+          continue;
+        }
+
         String key = shape.hasKeys() ? key(call, i++) : "";
-        add(key, call.value(i), call.type(i), call.context());
+        if (keys.isPresent() && !keys.get().add(key)) {
+          throw new SqlError("22030", "duplicate JSON object key value: \"" + key + '"');
+        }
+
+        if (!skipsNulls || !call.isNull(i)) {
+          add(key, call.value(i), call.type(i), call.context());
+        }
       }
       return this;
     }
 
     private String key(Call call, int index) {
       if (call.isNull(index)) {
-        throw SqlState.INVALID_PARAMETER_VALUE.error("null value not allowed for object key");
+        throw ofNullKey.error("null value not allowed for object key");
       }
       return ToJson.key(call.get(index, ANY), call.type(index), call.context());
     }

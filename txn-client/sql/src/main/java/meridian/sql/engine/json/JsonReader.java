@@ -1,6 +1,7 @@
 package meridian.sql.engine.json;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -148,6 +149,22 @@ final class JsonReader {
       members.add(new Json.Member<>(key, value.apply(this)));
     }
     return members;
+  }
+
+  boolean hasUniqueKeys() {
+    return switch (parser.currentToken()) {
+      case START_ARRAY -> !elements(JsonReader::hasUniqueKeys).contains(false);
+      case START_OBJECT -> {
+        var keys = new HashSet<String>();
+        yield members(JsonReader::hasUniqueKeys).stream()
+            .allMatch(member -> member.value() && keys.add(member.key()));
+      }
+      case VALUE_STRING -> {
+        var _ = string(); // PostgreSQL decodes every string for this test.
+        yield true;
+      }
+      default -> true;
+    };
   }
 
   /// Appends the value without blanks, and without the members whose value is `null`.

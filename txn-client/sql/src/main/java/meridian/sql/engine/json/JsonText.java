@@ -121,6 +121,11 @@ public record JsonText(String text) implements Json<JsonText> {
     return this;
   }
 
+  /// Whether no object within this value repeats a key.
+  public boolean hasUniqueKeys() {
+    return JsonReader.read(text, JsonReader::hasUniqueKeys);
+  }
+
   public JsonText withoutNulls() {
     return new JsonText(
         JsonReader.read(text, in -> in.withoutNulls(new StringBuilder())).toString());

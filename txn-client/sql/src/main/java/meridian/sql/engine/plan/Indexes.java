@@ -57,6 +57,14 @@ public final class Indexes {
         Relation.concat(scan.table().indexes(), List.copyOf(computed(scan).keySet()))) {
       if (predicate(scan, index).stream().allMatch(one -> Implications.follows(one, conditions))) {
         List<Scalar> keys = keys(scan, index);
+        Optional<GinSearches> gin = GinSearches.of(scan, keys);
+        if (gin.isPresent()) {
+          gin.get()
+              .searches(conditions)
+              .ifPresent(found -> options.add(with(scan, new Access(index, found))));
+          continue;
+        }
+
         Access.Search whole = search(keys, common);
         options.add(with(scan, new Access(index, List.of(whole))));
         for (List<List<Restriction>> alternatives : disjunctions) {

@@ -185,7 +185,7 @@ record Restriction(Scalar key, Test test, Scalar value) {
     };
   }
 
-  private static boolean isKnownBefore(Scalar value, BitSet scanned) {
+  static boolean isKnownBefore(Scalar value, BitSet scanned) {
     return !Scalars.columns(value).intersects(scanned)
         && !Scalars.isVolatile(value)
         && !value.contains(

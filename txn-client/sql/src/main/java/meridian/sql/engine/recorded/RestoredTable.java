@@ -337,6 +337,10 @@ public final class RestoredTable {
 
   /// An enum must have the saved labels in their order, and a domain must be the same.
   private static boolean accepts(Definition.UserType live, Definition.UserType saved) {
+    if (!live.name().equalsIgnoreCase(saved.name())) {
+      return false; // A database has citext in only one schema.
+    }
+
     return (live instanceof Definition.EnumType now && saved instanceof Definition.EnumType then)
         ? now.labels().stream().filter(then.labels()::contains).toList().equals(then.labels())
         : withoutNumbers(live).equals(withoutNumbers(saved));
@@ -351,7 +355,15 @@ public final class RestoredTable {
     return source.typesOf(table).stream()
         .filter(
             saved ->
-                target.userType(saved.name()).filter(live -> !accepts(live, saved)).isPresent())
+                target
+                    .userType(saved.name())
+                    .or(
+                        () ->
+                            target.all(Definition.Citext.class).stream()
+                                .filter(_ -> saved instanceof Definition.Citext)
+                                .findFirst())
+                    .filter(live -> !accepts(live, saved))
+                    .isPresent())
         .findFirst();
   }
 

@@ -22,6 +22,7 @@ import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.CitextType;
 import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
@@ -97,6 +98,11 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
   }
 
   @Override
+  public boolean searches(String schema) {
+    return names.searchPath().contains(schema);
+  }
+
+  @Override
   public Optional<Type<?>> type(List<String> name) {
     return names.type(name).<Type<?>>map(this::type).or(() -> arrayType(name));
   }
@@ -124,6 +130,8 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
               types,
               type,
               () -> rowType(type, type.attributes().stream().map(this::field).toList()));
+      case Definition.Citext type ->
+          cached(types, type, () -> new CitextType(oid, names.of(type).schema()));
       case Definition.Domain domain -> cached(types, domain, () -> Domains.bind(this, domain));
       default -> throw new IllegalArgumentException("not a type: " + definition);
     };

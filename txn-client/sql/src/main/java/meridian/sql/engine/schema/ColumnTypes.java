@@ -15,6 +15,7 @@ import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.engine.functions.Types;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.CitextType;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Field;
@@ -82,6 +83,7 @@ public final class ColumnTypes {
       case "CHARACTER VARYING" -> text(precision.filter(length -> length <= LENGTH_MAX), declared);
       case "BINARY", "BINARY VARYING" -> field("bytea");
       case "JSON" -> field(declared.matches("\"?json\\b.*") ? "json" : "jsonb");
+      case "CITEXT" -> new Field("", CitextType.ENCODING);
       case "UUID" -> field("uuid");
       case "DATE" -> field("date");
       case "TIME" -> time("time", precision.orElse(0), declared);
@@ -155,6 +157,9 @@ public final class ColumnTypes {
       return record.fields().orElseThrow().stream()
           .map(field -> encoding(field.type(), field.modifier()))
           .collect(Collectors.joining(", ", ROW, ")"));
+    }
+    if (type instanceof CitextType) {
+      return "CITEXT";
     }
     if (type instanceof EnumType) {
       return "CHARACTER VARYING";

@@ -1,6 +1,7 @@
 package meridian.sql.engine.schema;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
+import static meridian.sql.engine.types.ByteaType.BYTEA;
 
 import java.time.ZoneId;
 import java.util.Comparator;
@@ -20,12 +21,14 @@ import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.functions.GinTerms;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.TriggerSource;
 import org.jspecify.annotations.Nullable;
@@ -216,8 +219,22 @@ public final class TableRules {
     return new TableDescription.ComputedIndex(
         terms.keys().stream()
             .map(key -> bind(catalog, description, key.sql(), Optional.empty()))
+            .map(key -> terms.isInverted() ? inverted(key, terms.classes().getFirst()) : key)
             .toList(),
         terms.predicate().map(term -> condition(term.sql())));
+  }
+
+  /// Only a change of a column's type can leave a key without terms.
+  private static Scalar inverted(Scalar key, String operatorClass) {
+    return new Scalar.Call(
+        GinTerms.ofStored(key.type(), operatorClass)
+            .orElseThrow(
+                () ->
+                    SqlError.unsupported(
+                        "the type " + key.type() + " under this gin index",
+                        "drop the index first")),
+        BYTEA,
+        key);
   }
 
   private Scalar condition(String sql) {

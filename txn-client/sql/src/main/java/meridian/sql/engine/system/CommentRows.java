@@ -35,7 +35,7 @@ record CommentRows(DefinitionRows definitions) {
   private static String tableOf(Definition definition) {
     return switch (definition) {
       case Definition.Schema _ -> "pg_namespace";
-      case Definition.Extension _ -> "pg_extension";
+      case Definition.Extension _, Definition.Citext _ -> "pg_extension";
       case Definition.UserType _ -> "pg_type";
       case Definition.Trigger _ -> "pg_trigger";
       default -> "pg_class";

@@ -1,5 +1,7 @@
 package meridian.sql.engine.system;
 
+import static meridian.sql.engine.types.TextType.TEXT;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +29,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     all(Definition.Tablespace.class).forEach(this::tablespace);
     extension("btree_gin", "1.3");
     extension("btree_gist", "1.7");
+    citext();
     extension("pgcrypto", "1.3");
     extension("uuid-ossp", "1.1");
     all(Definition.EnumType.class).forEach(this::enumType);
@@ -124,13 +127,58 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
   }
 
   private void extension(String name, String version) {
-    Row available =
-        rows.add("pg_available_extensions").set("name", name).set("default_version", version);
-    Definition.Extension extension =
-        catalog.stored().find(Definition.Extension.class, name).orElse(null);
-    if (extension == null) {
+    extension(name, version, catalog.stored().find(Definition.Extension.class, name));
+  }
+
+  /// Its type and operator class are members of the extension, so `pg_dump` leaves them out.
+  private void citext() {
+    Optional<Definition.Citext> created = all(Definition.Citext.class).stream().findFirst();
+    extension(
+        Definition.Citext.NAME,
+        "1.6",
+        created.map(
+            one ->
+                new Definition.Extension(
+                    one.number(), Definition.Citext.NAME, catalog.names().of(one).schema())));
+    if (created.isEmpty()) {
       return;
     }
+
+    Row type = type(created.get(), "S", "enum");
+    Row text = rows.only("pg_type", "oid", TEXT.oid());
+    for (String property :
+        List.of(
+            "type",
+            "len",
+            "byval",
+            "align",
+            "storage",
+            "collation",
+            "input",
+            "output",
+            "receive",
+            "send")) {
+      type.set("typ" + property, text.get("typ" + property));
+    }
+    arrayType(type);
+
+    Row operators =
+        rows.add("pg_opclass")
+            .set("oid", type.oid())
+            .set("opcname", "citext_ops")
+            .set("opcnamespace", schemaOf(created.get()))
+            .set("opcintype", type.oid());
+    List.of(type, operators)
+        .forEach(member -> rows.dependency(member, "e", "pg_extension", type.oid()));
+  }
+
+  private void extension(String name, String version, Optional<Definition.Extension> created) {
+    Row available =
+        rows.add("pg_available_extensions").set("name", name).set("default_version", version);
+    if (created.isEmpty()) {
+      return;
+    }
+    Definition.Extension extension = created.get();
     available.set("installed_version", version);
     int schema =
         rows.with("pg_namespace", "nspname", extension.schema()).stream()

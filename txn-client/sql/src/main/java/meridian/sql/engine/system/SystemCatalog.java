@@ -201,6 +201,11 @@ public final class SystemCatalog implements Catalog {
     return isSystem(name) || user.hasSchema(name);
   }
 
+  @Override
+  public boolean searches(String schema) {
+    return user.searches(schema);
+  }
+
   /// What the query of a system view sees: none of the user's objects, whatever the search path.
   private record ViewScope(Descriptions descriptions) implements Catalog {
     private static SystemRelation relation(List<String> name) {

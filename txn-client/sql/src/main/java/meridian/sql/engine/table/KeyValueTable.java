@@ -296,8 +296,12 @@ public final class KeyValueTable implements ChangeableTable {
     if (!mayLock) {
       storage.footprint().queriedTables.add(number());
     }
+    var reader = new TableReader(this, storage, mayLock);
+    Path path = path(index);
     RowCursor cursor =
-        new TableReader(this, storage, mayLock).open(path(index), ranges, isReversed);
+        path.index().isInverted()
+            ? new GinIndex(this, path.index(), rules().newFrame(context)).open(reader, path, ranges)
+            : reader.open(path, ranges, isReversed);
     RowFormat.Decoder decoder = format.new Decoder(columns);
     long[] seen = {0};
     return max -> {
@@ -317,7 +321,7 @@ public final class KeyValueTable implements ChangeableTable {
     if (description.definition().contents() == TableDefinition.Contents.UNPOPULATED) {
       return OptionalLong.empty(); // A read reports the error.
     }
-    if (description.definition().isPartitioned()) {
+    if (description.definition().isPartitioned() || path(index).index().isInverted()) {
       return OptionalLong.empty();
     }
     var owner = (StorageContext) context;

@@ -4,6 +4,7 @@ import static meridian.sql.catalog.SchemaChangeGuards.isGuard;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,10 +132,10 @@ final class RowCheck {
     for (StoredIndex index : table.secondary) {
       if (index.definition().isFilled()) {
         var missing = new Problem(nameOf(index), name + " has no entry");
-        attempt(() -> entry(index, row))
+        attempt(() -> entries(index, row))
             .ifPresentOrElse(
                 found ->
-                    found.ifPresent(
+                    found.forEach(
                         key -> expected.add(new Expected(key, Optional.of(row.suffix()), missing))),
                 () -> problems.add(missing));
       }
@@ -270,8 +271,14 @@ final class RowCheck {
   /// A row that cannot be decoded has been reported already, so it passes.
   boolean hasEntry(Value bytes, StoredIndex index, Key entry) {
     return attempt(() -> decode(bytes))
-        .map(row -> holds(() -> entry(index, row).equals(Optional.of(entry))))
+        .map(row -> holds(() -> entries(index, row).contains(entry)))
         .orElse(true);
+  }
+
+  private Collection<Key> entries(StoredIndex index, StoredRow row) {
+    return index.isInverted()
+        ? new GinIndex(table, index, ofIndexes).entries(row)
+        : entry(index, row).stream().toList();
   }
 
   private Optional<Key> entry(StoredIndex index, StoredRow row) {

@@ -5,9 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.engine.catalog.Batches;
 import meridian.txn.Entry;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the rows behind the entries of an index, a page at a time.
 final class RowCursor {
@@ -18,10 +21,18 @@ final class RowCursor {
   private final EntryCursor entries;
   private final ArrayDeque<Encoded> page = new ArrayDeque<>();
 
+  private @Nullable BiPredicate<Key, StoredRow> keeps;
+
   RowCursor(TableReader reader, StoredIndex index, EntryCursor entries) {
     this.reader = reader;
     this.index = index;
     this.entries = entries;
+  }
+
+  /// Makes it skip the rows that fail a test, which also gets the key under which each was found.
+  RowCursor keeping(BiPredicate<Key, StoredRow> test) {
+    keeps = test;
+    return this;
   }
 
   /// Decodes from one to `max` rows, or none after the last one.
@@ -49,17 +60,23 @@ final class RowCursor {
   private boolean readPage(int wanted) {
     List<Entry> found = entries.next(wanted);
     if (index.isRows()) {
-      found.forEach(row -> page.add(new Encoded(reader.suffixOf(row.key()), row.value())));
+      found.forEach(row -> add(row.key(), reader.suffixOf(row.key()), row.value()));
     } else {
       List<Value> suffixes = found.stream().map(Entry::value).toList();
       List<Optional<Value>> rows = reader.rows(suffixes);
       for (int i = 0; i < suffixes.size(); i++) {
         // An entry without a row was read at another time, which the transaction will detect.
         if (rows.get(i).isPresent()) {
-          page.add(new Encoded(suffixes.get(i), rows.get(i).get()));
+          add(found.get(i).key(), suffixes.get(i), rows.get(i).get());
         }
       }
     }
     return !found.isEmpty();
+  }
+
+  private void add(Key key, Value suffix, Value bytes) {
+    if (keeps == null || keeps.test(key, reader.table().format.decode(suffix, bytes))) {
+      page.add(new Encoded(suffix, bytes));
+    }
   }
 }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -225,7 +226,9 @@ public final class RowWriter {
       add(table.rows, new IndexEntry(rowKey(row.suffix()), true), row);
     }
     for (StoredIndex index : table.secondary) {
-      if (isMoved || !entry(index, old).equals(entry(index, row))) {
+      if (index.isInverted()) {
+        replaceTerms(index, Optional.of(old), Optional.of(row));
+      } else if (isMoved || !entry(index, old).equals(entry(index, row))) {
         remove(index, old);
         enter(index, row);
       }
@@ -257,7 +260,24 @@ public final class RowWriter {
   }
 
   private void enter(StoredIndex index, StoredRow row) {
-    entry(index, row).ifPresent(entry -> add(index, entry, row));
+    if (index.isInverted()) {
+      replaceTerms(index, Optional.empty(), Optional.of(row));
+    } else {
+      entry(index, row).ifPresent(entry -> add(index, entry, row));
+    }
+  }
+
+  /// Writes only the entries in which two versions of a row differ.
+  private void replaceTerms(StoredIndex index, Optional<StoredRow> old, Optional<StoredRow> row) {
+    var gin = new GinIndex(table, index, frame);
+    SortedSet<Key> before = old.map(gin::entries).orElseGet(TreeSet::new);
+    for (Key key : row.map(gin::entries).orElseGet(TreeSet::new)) {
+      if (!before.remove(key)) {
+        write(key, null, row.orElseThrow().suffix());
+      }
+    }
+
+    before.forEach(key -> write(key, old.orElseThrow().suffix(), null));
   }
 
   private void add(StoredIndex index, IndexEntry entry, StoredRow row) {
@@ -280,6 +300,11 @@ public final class RowWriter {
   /// Until a unique index is filled, duplicates may exist, and the entry may belong to another row.
   /// That read is validated at every level, since the backfill may write it before the commit.
   private void remove(StoredIndex index, StoredRow row) {
+    if (index.isInverted()) {
+      replaceTerms(index, Optional.of(row), Optional.empty());
+      return;
+    }
+
     entry(index, row)
         .filter(
             entry ->

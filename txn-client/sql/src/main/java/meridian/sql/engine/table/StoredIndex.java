@@ -44,6 +44,11 @@ record StoredIndex(IndexDefinition definition, List<Integer> positions, Key pref
     return number() == IndexDefinition.ROWS;
   }
 
+  /// Whether its entries are those of a [GinIndex].
+  boolean isInverted() {
+    return definition.computed().isPresent() && definition.computed().get().isInverted();
+  }
+
   boolean isUnique() {
     return definition.kind() != IndexDefinition.Kind.PLAIN;
   }

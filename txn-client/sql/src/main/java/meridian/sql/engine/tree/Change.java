@@ -51,7 +51,10 @@ public record Change(
   public record Upsert(Action action, RowQuery values) {}
 
   /// RETURNING. Its query reads the changed row, and then the source's columns from `offset` on.
-  public record Returning(List<Field> fields, RowQuery values, int offset) {}
+  ///
+  /// @param readsVersions whether it reads three more things between these: the row before the
+  ///   change, whether that exists, and whether one exists afterwards
+  public record Returning(List<Field> fields, RowQuery values, int offset, boolean readsVersions) {}
 
   /// Returns this change with each of its queries changed.
   public Change map(UnaryOperator<Relation> change) {
@@ -65,6 +68,8 @@ public record Change(
                 new Conflict(
                     all.indexes,
                     all.update.map(one -> new Upsert(one.action, one.values.map(change))))),
-        returning.map(one -> new Returning(one.fields, one.values.map(change), one.offset)));
+        returning.map(
+            one ->
+                new Returning(one.fields, one.values.map(change), one.offset, one.readsVersions)));
   }
 }
