@@ -22,7 +22,7 @@ class DeferredForeignKeysTest {
     assertEquals(
         "C BEGIN, C INSERT 0 2, C INSERT 0 1, C COMMIT, Z I",
         client.ask("begin; insert into c values (2), (null); insert into p values (2); commit"));
-    assertEquals("C BEGIN, C DELETE 2, E 23503, Z I", client.ask("begin; delete from p; commit"));
+    assertEquals("C BEGIN, C DELETE 2, E 0A000, Z I", client.ask("begin; delete from p; commit"));
     client.ask("alter table c enable trigger all");
     client.ask("begin; alter table c disable trigger all; rollback");
     assertEquals("C BEGIN, E 23503, Z E", client.ask("begin; insert into c values (3)"));
@@ -30,7 +30,7 @@ class DeferredForeignKeysTest {
 
   @Test
   void anOrphanNeverCommits() throws Exception {
-    assertEquals("E 23503, Z I", client.ask("insert into c values (2)"));
+    assertEquals("E 0A000, Z I", client.ask("insert into c values (2)"));
     for (String next :
         List.of(
             "commit",
@@ -38,7 +38,7 @@ class DeferredForeignKeysTest {
             "alter table c enable trigger all; commit",
             "update p set id = id; commit")) {
       assertEquals("C BEGIN, C INSERT 0 1, Z T", client.ask("begin; insert into c values (2)"));
-      assertTrue(client.ask(next).contains("E 23503"), next);
+      assertTrue(client.ask(next).contains("E 0A000"), next);
       client.ask("commit");
       assertEquals("C SELECT 0, Z I", client.ask("table c"));
     }
@@ -48,7 +48,8 @@ class DeferredForeignKeysTest {
   void nothingCascades() throws Exception {
     client.ask("create table d(p int references p on delete cascade on update set null)");
     client.ask("insert into d values (1)");
-    assertEquals("C BEGIN, C DELETE 1, E 23503, Z I", client.ask("begin; delete from p; commit"));
+    assertEquals("C BEGIN, C DELETE 1, E 0A000, Z I", client.ask("begin; delete from p; commit"));
+    assertEquals("E 0A000, Z I", client.ask("delete from p"));
     client.ask("begin; update p set id = 2; delete from p; insert into p values (1); commit");
     assertEquals("C DELETE 1, Z I", client.ask("delete from d where p = 1"));
   }
@@ -61,7 +62,7 @@ class DeferredForeignKeysTest {
       assertEquals("E 23503, Z I", other.ask("insert into c values (2)"));
       assertEquals("C INSERT 0 1, Z I", other.ask("insert into c values (1)"));
     }
-    assertEquals("E 23503, Z I", client.ask("commit"));
+    assertEquals("E 0A000, Z I", client.ask("commit"));
   }
 
   /// The checks that pass are dropped on the way, to bound their memory.
@@ -76,7 +77,7 @@ class DeferredForeignKeysTest {
                 + many
                 + "; rollback to s")) {
       assertTrue(client.ask("begin; " + script).endsWith("Z T"), script);
-      assertEquals("E 23503, Z I", client.ask("commit"), script);
+      assertEquals("E 0A000, Z I", client.ask("commit"), script);
     }
     assertTrue(
         client

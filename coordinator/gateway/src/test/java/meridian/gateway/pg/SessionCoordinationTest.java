@@ -132,7 +132,7 @@ class SessionCoordinationTest {
       client.send('E', "", 0);
       client.send('S');
       assertTrue(client.answers().contains("E 08P01"));
-      assertEquals("E 34000, Z I", client.ask("fetch 1 from c"));
+      assertEquals("E 55000, Z I", client.ask("fetch 1 from c"));
     }
   }
 

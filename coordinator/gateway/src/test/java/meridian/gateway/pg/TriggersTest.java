@@ -195,9 +195,9 @@ class TriggersTest {
         function("astray", "new.n := 7; return case when tg_op = 'UPDATE' then new end;"),
         trigger("before update or delete", "astray"));
     assertEquals("23503", Local.state(client, "update total set n = 1"));
-    assertEquals("27000", Local.state(client, "delete from total"));
+    assertEquals("0A000", Local.state(client, "delete from total"));
     Local.each(driver, function("astray", "new.n := old.n; return new;"));
-    assertEquals("27000", Local.state(client, "update total set n = 1"));
+    assertEquals("0A000", Local.state(client, "update total set n = 1"));
     assertEquals("", Local.problems(driver, "item"));
   }
 

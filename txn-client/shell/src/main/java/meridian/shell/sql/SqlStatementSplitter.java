@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.StatementBody;
 import meridian.sql.syntax.Token;
 
 /// Splits text into statements incrementally, one line at a time. A statement ends at a semicolon

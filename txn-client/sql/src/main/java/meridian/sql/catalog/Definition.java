@@ -35,23 +35,59 @@ public sealed interface Definition {
   /// is stored separately, under its own key.
   ///
   /// @param isOfColumn whether it belongs to an identity column, and is dropped with the table
+  ///
+  /// @param bits the size of its type: 16, 32 or 64
   record Sequence(
-      long number, String name, long first, long step, long least, long most, boolean isOfColumn)
+      long number,
+      String name,
+      long first,
+      long step,
+      long least,
+      long most,
+      boolean isOfColumn,
+      int bits)
       implements Named {
     /// The counter of a dropped sequence. It lies outside the bounds, so a session that still knows
     /// the sequence gets no values, and reloads the catalog.
     public static final long RETIRED = Long.MIN_VALUE / 2;
+
+    /// Creates a sequence whose type is the one that a default bound shows, or else `bigint`.
+    public Sequence(
+        long number,
+        String name,
+        long first,
+        long step,
+        long least,
+        long most,
+        boolean isOfColumn) {
+      this(number, name, first, step, least, most, isOfColumn, impliedBits(least, most));
+    }
+
+    private static int impliedBits(long least, long most) {
+      long widest = Math.max(most, ~least);
+      return widest == Short.MAX_VALUE
+          ? Short.SIZE
+          : widest == Integer.MAX_VALUE ? Integer.SIZE : Long.SIZE;
+    }
+
+    public Sequence withImpliedType() {
+      return withBits(impliedBits(least, most));
+    }
+
+    Sequence withBits(int size) {
+      return new Sequence(number, name, first, step, least, most, isOfColumn, size);
+    }
 
     public boolean canRetire() {
       return ((double) (step > 0 ? least : most) - first) / step > RETIRED / 2.0;
     }
 
     public Sequence identified(long otherNumber, String otherName) {
-      return new Sequence(otherNumber, otherName, first, step, least, most, isOfColumn);
+      return new Sequence(otherNumber, otherName, first, step, least, most, isOfColumn, bits);
     }
 
     public Sequence ofColumn(boolean isIdentity) {
-      return new Sequence(number, name, first, step, least, most, isIdentity);
+      return new Sequence(number, name, first, step, least, most, isIdentity, bits);
     }
 
     /// Converts the counter of a sequence with another start or step. The next value then lies at

@@ -137,14 +137,18 @@ final class DefinitionCodec {
         out.text(view.comment()).integer(DIALECT);
         view.declared().forEach(column -> write(out, column));
       }
-      case Definition.Sequence sequence ->
-          out.text(sequence.name())
-              .integer(SEQUENCE)
-              .integer(sequence.first())
-              .integer(sequence.step())
-              .integer(sequence.least())
-              .integer(sequence.most())
-              .bool(sequence.isOfColumn());
+      case Definition.Sequence sequence -> {
+        out.text(sequence.name())
+            .integer(SEQUENCE)
+            .integer(sequence.first())
+            .integer(sequence.step())
+            .integer(sequence.least())
+            .integer(sequence.most())
+            .bool(sequence.isOfColumn());
+        if (!isFormer && !sequence.equals(sequence.withImpliedType())) {
+          out.integer(DIALECT).integer(sequence.bits());
+        }
+      }
       case Definition.Dropped dropped -> {
         out.text("dropped keys " + dropped.number());
         out.integer(DROPPED).integer(dropped.table()).integer(dropped.index());
@@ -416,6 +420,9 @@ final class DefinitionCodec {
           type.labels(),
           readAll(in, in::real32),
           in.isAtEnd() ? 0 : in.integer());
+    }
+    if (definition instanceof Definition.Sequence sequence) {
+      return sequence.withBits((int) in.integer());
     }
     if (definition instanceof ViewDefinition view) {
       return view.with(view.columns().stream().map(column -> declaration(in)).toList());

@@ -21,6 +21,8 @@ public record IndexDeclaration(
     ATTACHED,
     /// It is a partition's part of a primary key or a unique constraint of the parent.
     ATTACHED_TO_KEY,
+    /// Like [#ATTACHED_TO_KEY], for a key that was created for that purpose.
+    CREATED_FOR_KEY,
     /// CREATE INDEX CONCURRENTLY has failed. It has no entries, and writers ignore it.
     ABANDONED
   }

@@ -67,8 +67,10 @@ public record IndexDefinition(
   }
 
   public boolean isAttached() {
-    return declared.status() == IndexDeclaration.Status.ATTACHED
-        || declared.status() == IndexDeclaration.Status.ATTACHED_TO_KEY;
+    return switch (declared.status()) {
+      case ATTACHED, ATTACHED_TO_KEY, CREATED_FOR_KEY -> true;
+      case INDEPENDENT, ABANDONED -> false;
+    };
   }
 
   public IndexDefinition detached() {

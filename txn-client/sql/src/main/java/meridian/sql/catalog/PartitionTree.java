@@ -80,6 +80,14 @@ public record PartitionTree(Catalog catalog) {
         .toList();
   }
 
+  /// Whether a partition has an equivalent index whose build has failed.
+  public static boolean hasUnfilled(
+      TableDefinition parent, IndexDefinition index, TableDefinition child) {
+    return child.indexes().stream()
+        .filter(one -> !one.isFilled() && !SchemaChangeGuards.isGuard(one.name()))
+        .anyMatch(one -> traits(child, one).equals(traits(parent, index)));
+  }
+
   public static Optional<ConstraintDefinition> copyOf(
       TableDefinition parent, ConstraintDefinition constraint, TableDefinition child) {
     if (constraint instanceof ConstraintDefinition.Unique key) {
@@ -186,7 +194,9 @@ public record PartitionTree(Catalog catalog) {
   /// The index of a key can be attached to one that belongs to no key.
   private static Object traitsOfOriginal(TableDefinition table, IndexDefinition index) {
     return traits(
-        table, index, index.declared().status() == IndexDeclaration.Status.ATTACHED_TO_KEY);
+        table,
+        index,
+        index.isAttached() && index.declared().status() != IndexDeclaration.Status.ATTACHED);
   }
 
   private static Object traits(TableDefinition table, IndexDefinition index, boolean includesKey) {

@@ -23,7 +23,6 @@ import meridian.sql.engine.plan.Planner;
 import meridian.sql.engine.table.Cost;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.StorageContext;
-import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
@@ -143,6 +142,12 @@ public final class PreparedQuery {
     }
   }
 
+  /// Binds a statement without planning it, which would report the errors of its constants.
+  public static Binder.BoundCommand bind(
+      Statement statement, List<Type<?>> parameterTypes, Catalog catalog, Context context) {
+    return guarded(() -> new Binder(catalog, context, parameterTypes).command(statement));
+  }
+
   /// Prepares COPY FROM, which [#load] runs.
   ///
   /// @param columns empty for all that are not generated
@@ -162,11 +167,7 @@ public final class PreparedQuery {
     if (explain.isPresent()) {
       return Optional.of(PLAN_FIELDS);
     }
-    return switch (plan.main()) {
-      case Command.Query _ when outputArguments.equals(Optional.of(List.of())) -> Optional.empty();
-      case Command.Query query -> Optional.of(query.fields());
-      case Command.Write write -> write.change().returning().map(Change.Returning::fields);
-    };
+    return outputArguments.equals(Optional.of(List.of())) ? Optional.empty() : plan.result();
   }
 
   /// Returns the arguments of CALL for the columns of its result. One that is omitted is empty.
@@ -201,6 +202,19 @@ public final class PreparedQuery {
   /// Whether locking rows is its only effect.
   public boolean onlyLocks() {
     return dependencies.locksRows && !dependencies.hasEffects;
+  }
+
+  /// Whether its last step locks rows, so that they are locked in the order of the result.
+  public boolean locksLast() {
+    return plan.main() instanceof Command.Query query && locksLast(query.rows());
+  }
+
+  private static boolean locksLast(Relation rows) {
+    return switch (rows) {
+      case Relation.Project project -> locksLast(project.input());
+      case Relation.Limit limit -> locksLast(limit.input());
+      default -> rows instanceof Relation.Lock;
+    };
   }
 
   /// Whether it only inserts rows that it computes itself, so that it needs no stored row's lock.

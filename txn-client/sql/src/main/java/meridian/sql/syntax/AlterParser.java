@@ -2,6 +2,7 @@ package meridian.sql.syntax;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import meridian.sql.syntax.SchemaStatement.Kind;
@@ -188,26 +189,34 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
     };
   }
 
-  /// Reads an action that only concerns PostgreSQL's owners, storage or statistics. It returns the
-  /// name of a new owner.
-  private Optional<String> tuning() {
+  private Tuning tuning() {
     if (in.take("OWNER", "TO")) {
-      return in.role();
+      return new Tuning.Owner(in.role());
     }
-    if (in.peek(1).is("(") && !in.takeAny("SET", "RESET").isEmpty()) {
-      elements.parameters(
-          one -> {
-            if (one.getKey().equals("replicated") || one.getKey().equals("tablespace_column")) {
-              throw PlacementParser.alone();
-            }
-          });
-    } else if (in.take("CLUSTER", "ON")) {
-      in.label();
-    } else if (in.takeAny("SET LOGGED", "SET UNLOGGED", "SET WITHOUT CLUSTER", "SET WITHOUT OIDS")
-        .isEmpty()) {
-      throw in.peek().isAny(MISSING) ? refusal(Kind.TABLE) : in.unexpected();
+    if (in.peek(1).is("(") && (in.is("SET") || in.is("RESET"))) {
+      return new Tuning.Parameters(parameters());
     }
-    return Optional.empty();
+    return switch (in.takeAny(
+        "CLUSTER ON", "SET LOGGED", "SET UNLOGGED", "SET WITHOUT CLUSTER", "SET WITHOUT OIDS")) {
+      case "CLUSTER ON" -> new Tuning.Cluster(in.label());
+      case "SET LOGGED" -> new Tuning.Logging(true);
+      case "SET UNLOGGED" -> new Tuning.Logging(false);
+      case "" -> throw in.peek().isAny(MISSING) ? refusal(Kind.TABLE) : in.unexpected();
+      default -> new Tuning.Parameters(List.of());
+    };
+  }
+
+  /// Reads SET or RESET, and returns the parameters that are set. RESET accepts any name.
+  private List<String> parameters() {
+    boolean sets = in.expectAny("SET", "RESET").equals("SET");
+    List<String> names =
+        sets
+            ? StorageParameters.names(StorageParameters.parse(in))
+            : in.enclosed(() -> in.list(() -> String.join(".", in.dottedLabels())));
+    if (names.contains("replicated") || names.contains("tablespace_column")) {
+      throw PlacementParser.alone();
+    }
+    return sets ? names : List.of();
   }
 
   private TableAction.ColumnChange columnChange() {
@@ -239,15 +248,28 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
         if (!in.peek(1).is("(")) {
           yield identityOptions();
         }
-        var _ = tuning();
-        yield new TableAction.TuneColumn();
+        StorageParameters.requireOwner(parameters(), StorageParameters.COLUMN);
+        yield new TableAction.TuneColumn(false);
       }
+      case "SET STORAGE" ->
+          new TableAction.TuneColumn(
+              !choice("storage type", "plain|main|external|extended").equals("plain"));
+      case "SET COMPRESSION" ->
+          new TableAction.TuneColumn(
+              !choice("compression method", "default|pglz|lz4").equals("default"));
       default -> {
-        in.take("-");
-        in.next();
-        yield new TableAction.TuneColumn();
+        var _ = choice("statistics target", "-1|-?0|\\d+");
+        yield new TableAction.TuneColumn(false);
       }
     };
+  }
+
+  private String choice(String subject, String valid) {
+    String value = in.takeAny("-") + in.next().value().toLowerCase(Locale.ROOT);
+    if (!value.matches(valid)) {
+      throw new SqlError("22023", "invalid %s \"%s\"".formatted(subject, value));
+    }
+    return value;
   }
 
   private TableAction.ColumnChange identityOptions() {

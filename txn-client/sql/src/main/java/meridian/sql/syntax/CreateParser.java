@@ -3,8 +3,10 @@ package meridian.sql.syntax;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.sql.syntax.SchemaStatement.Kind;
 
 /// Parses CREATE, from after that word.
@@ -106,7 +108,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
             ? Optional.of(PartitionClause.key(in, this::key))
             : Optional.empty();
     List<String> columns = hasElements ? List.of() : in.names();
-    List<PlacementClause> placement = placement(elements);
+    List<PlacementClause> placement = placement(elements, key.isPresent());
     Optional<SchemaStatement.OnCommit> onCommit =
         kind == Kind.TABLE && in.take("ON", "COMMIT")
             ? Optional.of(
@@ -130,7 +132,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
   ///
   /// @param elements receives the primary key that a dump gives as parameters, because its rows
   ///   need that key to find their tablespaces
-  private List<PlacementClause> placement(List<TableElement> elements) {
+  private List<PlacementClause> placement(List<TableElement> elements, boolean isPartitioned) {
     if (!in.is("TABLESPACE")) {
       UnsupportedFeatures.checkTableClause(in);
     }
@@ -139,22 +141,24 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     var placement = new ArrayList<PlacementClause>();
     var key = new ArrayList<String>();
     if (!in.take("WITHOUT", "OIDS") && in.take("WITH")) {
-      common
-          .elements()
-          .parameters(
-              one -> {
-                switch (one.getKey()) {
-                  case "tablespace_column" ->
-                      placement.add(new PlacementClause.PlaceRows(one.getValue()));
-                  case "primary_key", "key_column" -> key.add(one.getValue());
-                  case "replicated" -> {
-                    if (PlacementParser.isOn(one.getValue())) {
-                      placement.add(new PlacementClause.Replicate());
-                    }
-                  }
-                  default -> {}
+      List<Map.Entry<String, String>> parameters = StorageParameters.parse(in);
+      StorageParameters.requireOwner(
+          StorageParameters.names(parameters),
+          isPartitioned ? StorageParameters.PARTITIONED : StorageParameters.TABLE);
+      parameters.forEach(
+          one -> {
+            switch (one.getKey()) {
+              case "tablespace_column" ->
+                  placement.add(new PlacementClause.PlaceRows(one.getValue()));
+              case "primary_key", "key_column" -> key.add(one.getValue());
+              case "replicated" -> {
+                if (PlacementParser.isOn(one.getValue())) {
+                  placement.add(new PlacementClause.Replicate());
                 }
-              });
+              }
+              default -> {}
+            }
+          });
     }
     if (key.size() > 1) {
       elements.add(
@@ -176,7 +180,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
   private Statement view(boolean replaces, boolean isTemporary) {
     List<String> name = name(in, isTemporary);
     List<String> columns = in.names();
-    common.elements().ignoredParameters();
+    common.elements().ignoredParameters(StorageParameters.VIEW);
     in.expect("AS");
     String query = query();
     in.refuse("WITH", "a view has no CHECK OPTION, so add a CHECK to its table");
@@ -195,7 +199,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     ElementParser clauses = common.elements();
     List<String> included = clauses.included();
     boolean areNullsEqual = clauses.areNullsEqual();
-    clauses.ignoredParameters();
+    clauses.ignoredParameters(method);
     var options =
         new TableElement.IndexOptions(
             areNullsEqual,
@@ -233,11 +237,19 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
       throw in.expected("parentheses around the expression");
     }
     String source = in.textSince(start);
+
+    Optional<String> inner = Optional.empty();
+    if (value instanceof Expr.Collate collate) {
+      // As in PostgreSQL, the clause around a whole key belongs to the index.
+      inner = Optional.of(collate.collation());
+      value = collate.operand();
+      source = source.replaceFirst("(?i)\\s*\\bCOLLATE\\s*[\\w.\"]+(?=[\\s)]*$)", "");
+    }
     // Every collation that is accepted has the same order, and an index is read in both directions.
     String collation =
-        common
-            .elements()
-            .collation()
+        Stream.of(common.elements().collation(), inner)
+            .flatMap(Optional::stream)
+            .findFirst()
             .map(name -> "COLLATE " + Identifiers.quoteIdent(name) + " ")
             .orElse("");
     String operatorClass = new IndexParser(in, queries.expressions()).operatorClass();

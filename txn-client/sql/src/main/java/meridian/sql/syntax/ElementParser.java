@@ -5,11 +5,8 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import meridian.sql.syntax.TableElement.Constraint;
 import meridian.sql.syntax.TableElement.Copied;
 
@@ -17,17 +14,6 @@ import meridian.sql.syntax.TableElement.Copied;
 record ElementParser(Tokens in, ExpressionParser expressions) {
   private static final Set<String> CONSTRAINTS =
       Token.words("PRIMARY UNIQUE CHECK CONSTRAINT FOREIGN");
-
-  /// Meridian's own storage parameters, and those that only tune PostgreSQL.
-  private static final Pattern PARAMETERS =
-      Pattern.compile(
-          "replicated|tablespace_column|primary_key|key_column|fillfactor|parallel_workers|deduplicate_items|fastupdate|pages_per_range|autosummarize|buffering|gin_pending_list_limit|n_distinct(_inherited)?|toast_tuple_target|user_catalog_table|security_(barrier|invoker)|oids|(toast\\.)?(log_autovacuum|autovacuum|vacuum)_\\w+");
-
-  private static final Pattern BOOLEAN_PARAMETER =
-      Pattern.compile(
-          "security_(barrier|invoker)|(toast[.])?(autovacuum_enabled|vacuum_truncate)|user_catalog_table|deduplicate_items|fastupdate|autosummarize");
-  private static final Pattern BOOLEAN =
-      Pattern.compile("(?i)t(r(ue?)?)?|f(a(l(se?)?)?)?|y(es?)?|no?|on|off?|[01]");
 
   TableElement element() {
     return in.take("LIKE") ? like() : isAtConstraint() ? constraint() : column(in.name());
@@ -200,7 +186,7 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
     boolean areNullsEqual = !isPrimary && areNullsEqual();
     List<String> columns = column.map(List::of).orElseGet(this::columns);
     List<String> included = column.isEmpty() ? included() : List.of();
-    ignoredParameters();
+    ignoredParameters("btree");
     Optional<String> tablespace =
         in.take("USING", "INDEX", "TABLESPACE") ? Optional.of(in.name()) : Optional.empty();
     return new TableElement.Key(
@@ -220,30 +206,10 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
   }
 
   /// Reads any WITH clause whose parameters only tune PostgreSQL's storage.
-  void ignoredParameters() {
+  void ignoredParameters(String owner) {
     if (in.peek(1).is("(") && in.take("WITH")) {
-      parameters(_ -> {});
+      StorageParameters.requireOwner(StorageParameters.names(StorageParameters.parse(in)), owner);
     }
-  }
-
-  /// Reads storage parameters in parentheses. One without a value is `true`.
-  void parameters(Consumer<Map.Entry<String, String>> action) {
-    in.enclosed(() -> in.list(this::parameter)).forEach(action);
-  }
-
-  private Map.Entry<String, String> parameter() {
-    int at = in.offset();
-    String name = String.join(".", in.dottedLabels());
-    String value = in.take("=") ? in.takeAny("-") + in.next().value() : "true";
-    if (!PARAMETERS.matcher(name).matches() || (name.equals("oids") && !value.equals("false"))) {
-      throw SqlError.unsupported("the storage parameter " + name, "leave it out").at(at);
-    }
-    if (BOOLEAN_PARAMETER.matcher(name).matches() && !BOOLEAN.matcher(value).matches()) {
-      throw new SqlError(
-              "22023", "invalid value for boolean option \"%s\": %s".formatted(name, value))
-          .at(at);
-    }
-    return Map.entry(name, value);
   }
 
   private Constraint references(

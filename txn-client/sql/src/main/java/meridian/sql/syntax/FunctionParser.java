@@ -167,15 +167,21 @@ record FunctionParser(Tokens in) {
   }
 
   /// Reads the types of the parameters that identify a function, if they come next.
-  Optional<List<TypeName>> signature() {
+  Optional<SchemaStatement.Signature> signature() {
     if (!in.is("(")) {
       return Optional.empty();
     }
-    return Optional.of(
+    int start = in.index();
+    List<TypeName> inputs =
         in.enclosedList(this::withoutDefault).stream()
             .filter(Parameter::isInput)
             .map(one -> TypeName.parse(new Tokens(Lexer.tokens(one.type()))))
-            .toList());
+            .toList();
+    Set<String> modes = Token.words("IN OUT INOUT VARIADIC");
+    return Optional.of(
+        new SchemaStatement.Signature(
+            inputs,
+            Lexer.tokens(in.textSince(start)).stream().anyMatch(token -> token.isAny(modes))));
   }
 
   /// Reads from after CREATE TRIGGER.

@@ -80,6 +80,10 @@ record OperandParser(Tokens in, ExpressionParser expressions, QueryParser querie
     boolean isCall = in.peek(1).is("(");
     return switch (in.peek().key()) {
       case "DEFAULT" -> new Expr.Default(in.next().start());
+      case "COLLATION" -> {
+        in.refuse("COLLATION FOR", "every collation sorts by code point");
+        yield named(at);
+      }
       case "CASE" -> choice(in.next().start());
       case "CAST" -> cast(in.next().start());
       case "ARRAY" -> {

@@ -66,8 +66,13 @@ public sealed interface Query {
   }
 
   /// The locking clause with the strength FOR UPDATE or FOR SHARE, and the tables after its OF.
-  record Lock(String sql, List<String> tables) {
-    public static final Lock NONE = new Lock("", List.of());
+  ///
+  /// @param clauses as they were written
+  record Lock(String sql, List<String> tables, List<Clause> clauses) {
+    /// One clause, whose strength is such as `KEY SHARE`.
+    public record Clause(String strength, List<String> tables) {}
+
+    public static final Lock NONE = new Lock("", List.of(), List.of());
 
     public boolean isEmpty() {
       return sql.isEmpty();

@@ -301,18 +301,14 @@ final class QueryParser {
 
   /// Reads the locking clauses. The strongest applies to all their tables.
   private Query.Lock lock() {
-    var tables = new ArrayList<String>();
-    boolean locksAll = false;
+    var clauses = new ArrayList<Query.Lock.Clause>();
     in.takeAny("FOR READ ONLY", "FOR FETCH ONLY");
     String lock = "";
-    boolean isShared = true;
     while (in.take("FOR")) {
-      isShared &= in.expectAny("UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE").endsWith("SHARE");
-      if (in.take("OF")) {
-        tables.addAll(in.list(() -> in.qualifiedName().getLast()));
-      } else {
-        locksAll = true;
-      }
+      clauses.add(
+          new Query.Lock.Clause(
+              in.expectAny("UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE"),
+              in.take("OF") ? in.list(() -> in.qualifiedName().getLast()) : List.of()));
       String clause =
           " FOR UPDATE "
               + (in.take("WAIT") ? "WAIT " + in.next().sql() : in.takeAny("NOWAIT", "SKIP LOCKED"));
@@ -322,7 +318,14 @@ final class QueryParser {
       }
       lock = clause;
     }
+    if (clauses.isEmpty()) {
+      return Query.Lock.NONE;
+    }
+    boolean isShared = clauses.stream().allMatch(one -> one.strength().endsWith("SHARE"));
+    boolean locksAll = clauses.stream().anyMatch(one -> one.tables().isEmpty());
     return new Query.Lock(
-        isShared ? lock.replace("UPDATE", "SHARE") : lock, locksAll ? List.of() : tables);
+        isShared ? lock.replace("UPDATE", "SHARE") : lock,
+        locksAll ? List.of() : clauses.stream().flatMap(one -> one.tables().stream()).toList(),
+        clauses);
   }
 }

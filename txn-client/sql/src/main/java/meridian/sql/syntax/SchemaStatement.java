@@ -41,12 +41,16 @@ public sealed interface SchemaStatement extends Statement {
   ///
   /// @param parameters those of a function, unless its name alone must identify it
   /// @param table the table of a column, a constraint or a trigger
-  record Target(
-      Kind kind, List<String> name, Optional<List<TypeName>> parameters, List<String> table) {
+  record Target(Kind kind, List<String> name, Optional<Signature> parameters, List<String> table) {
     public Target(Kind kind, List<String> name) {
       this(kind, name, Optional.empty(), List.of());
     }
   }
+
+  /// The parameters by which a statement names a routine.
+  ///
+  /// @param hasModes whether any has a mode such as IN, so that no output can be among the `inputs`
+  record Signature(List<TypeName> inputs, boolean hasModes) {}
 
   /// What the end of each transaction does to a temporary table.
   enum OnCommit {
@@ -171,9 +175,8 @@ public sealed interface SchemaStatement extends Statement {
   /// ATTACH PARTITION of an index.
   record AttachIndex(List<String> parent, List<String> partition) implements SchemaStatement {}
 
-  /// A change of an object's owner or storage parameters, which only requires that the object and
-  /// the role exist.
-  record Tune(Target target, boolean ifExists, Optional<String> owner) implements SchemaStatement {}
+  /// A change of an object's owner or storage parameters, which has no effect.
+  record Tune(Target target, boolean ifExists, Tuning tuning) implements SchemaStatement {}
 
   /// RENAME TO.
   record Rename(Target target, boolean ifExists, String to) implements SchemaStatement {}

@@ -32,7 +32,7 @@ public sealed interface TableAction {
   record PlaceRows(String column) implements TableAction {}
 
   /// An action on the table's owner, storage or statistics, which has no effect.
-  record Tune(Optional<String> owner) implements TableAction {}
+  record Tune(Tuning tuning) implements TableAction {}
 
   /// ALTER COLUMN.
   record AlterColumn(String name, ColumnChange change) implements TableAction {}
@@ -63,5 +63,7 @@ public sealed interface TableAction {
   record DropExpression(boolean ifExists) implements ColumnChange {}
 
   /// A change of the column's storage or statistics, which has no effect.
-  record TuneColumn() implements ColumnChange {}
+  ///
+  /// @param isOfToast whether it applies only to a type of variable length
+  record TuneColumn(boolean isOfToast) implements ColumnChange {}
 }

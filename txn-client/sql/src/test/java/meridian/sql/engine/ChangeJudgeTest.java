@@ -64,6 +64,7 @@ class ChangeJudgeTest {
         "later-names",
         "partitions",
         "partition-conditions",
+        "rarities",
         "session",
         "subscripts",
         "temporary",

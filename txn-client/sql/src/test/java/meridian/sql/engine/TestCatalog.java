@@ -79,7 +79,7 @@ record TestCatalog(Map<String, MemoryTable> tables) implements Catalog {
   public Optional<Type<?>> type(List<String> name) {
     return Stream.concat(TYPES.stream(), tables.values().stream().map(Table::rowType))
         .<Type<?>>flatMap(type -> Stream.of(type, type.array()))
-        .filter(type -> type.name().equals(name.getLast()))
+        .filter(type -> type.name().equals(name.getLast()) && !name.getFirst().equals("pg_temp"))
         .findFirst();
   }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.FunctionTable;
@@ -213,7 +214,7 @@ record Calls(ScalarBinder scalars) {
   private Optional<Scalar> asCast(List<String> name, Scalar value) {
     Type<?> source = value.type().base();
     return PostgresCatalog.type(name.getLast())
-        .or(() -> scalars.binder().catalog.type(name))
+        .or(() -> userType(name))
         .filter(type -> !(type instanceof RecordType) && !(type instanceof PseudoType))
         .filter(type -> source.equals(UNKNOWN) || needsNoFunction(source, type.base()))
         .map(
@@ -226,6 +227,19 @@ record Calls(ScalarBinder scalars) {
                             value,
                             type,
                             type.equals(value.type()) ? value.modifier() : NO_MODIFIER));
+  }
+
+  /// PostgreSQL does not look for such a name in the temporary schema.
+  private Optional<Type<?>> userType(List<String> name) {
+    Catalog catalog = scalars.binder().catalog;
+    Optional<Type<?>> type = catalog.type(name);
+    if (name.size() == 1
+        && type.filter(one -> !(one instanceof RecordType)).isPresent()
+        && type.equals(catalog.type(List.of("pg_temp", name.getFirst())))) {
+      throw SqlError.unsupported(
+          "calling the temporary type " + name.getFirst() + " like a function", "use CAST");
+    }
+    return type;
   }
 
   private static Scalar refuse(MissingType type) {
@@ -292,6 +306,7 @@ record Calls(ScalarBinder scalars) {
   /// Checks and binds the clauses after the arguments.
   private Scalar complete(Expr.Call written, Candidate chosen, Arguments arguments) {
     Scalar.Call call = apply(chosen, arguments);
+    Collations.requireAgreement(arguments.values());
     Body body = call.function().body();
     if (written.equals(scalars.binder().called) && !(body instanceof Body.Procedure)) {
       return call; // CALL reports this.

@@ -35,7 +35,8 @@ final class Casts {
     if (from.equals(to)
         || from.equals(UNKNOWN)
         || isAlready(from, to)
-        || (from.equals(RECORD) && to instanceof RecordType)) {
+        || (from.equals(RECORD) && to instanceof RecordType)
+        || (from instanceof RecordType partition && partition.descendsFrom(to))) {
       return true;
     }
     Optional<Overload> row = row(from, to);

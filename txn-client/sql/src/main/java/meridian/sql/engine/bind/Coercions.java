@@ -95,6 +95,7 @@ record Coercions(Context context, Parameters parameters, Observer observer) {
   Unified unify(List<Scalar> values, String construct) {
     Type<?> type = commonType(values, construct);
     List<Scalar> converted = Scalar.map(values, value -> implicit(value, type));
+    Collations.requireAgreement(converted);
     return new Unified(converted, type, commonModifier(converted));
   }
 
@@ -165,6 +166,11 @@ record Coercions(Context context, Parameters parameters, Observer observer) {
     if (source instanceof ArrayType from && target instanceof ArrayType to) {
       var element = new Scalar.Local(0, from.element(), value.modifier());
       return new Scalar.EachElement(value, convert(element, to.element(), NO_MODIFIER, kind), to);
+    }
+    if (source instanceof RecordType partition && partition.descendsFrom(target)) {
+      throw SqlError.unsupported(
+          "converting a row of the partition " + source + " to " + target,
+          "read the row through " + target);
     }
     if (source.equals(RECORD) && target instanceof RecordType record) {
       return toRowType(value, record, kind);

@@ -7,12 +7,39 @@ import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Derivation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
-/// Refuses the uses of row constructors in which PostgreSQL loses the collation of a text. It then
-/// fails with 42P22, but only if a row reaches a function that needs the collation.
+/// Refuses the expressions in which PostgreSQL loses the collation of a text. It then fails with
+/// 42P22, but only if a row reaches a function that needs the collation.
 final class Collations {
   private Collations() {}
+
+  /// Checks the values that one operation combines.
+  static void requireAgreement(List<Scalar> values) {
+    if (values.size() < 2) {
+      return;
+    }
+    Derivation chosen = Derivation.ofAll(values);
+    if (!chosen.isExplicit() && !chosen.isAsciiOnly()) {
+      return;
+    }
+    for (Scalar value : values) {
+      Derivation own = Derivation.of(value);
+      if (own.collation() == chosen.collation()) {
+        continue;
+      }
+      String both = "\"%s\" and \"%s\"".formatted(chosen.collation().label, own.collation().label);
+      if (own.isExplicit()) {
+        throw SqlState.COLLATION_MISMATCH.error(
+            "collation mismatch between explicit collations %s", both);
+      }
+      if (own.isAsciiOnly() && !chosen.isExplicit()) {
+        throw SqlError.unsupported(
+            "combining texts with the collations " + both, "choose one with COLLATE");
+      }
+    }
+  }
 
   /// PostgreSQL selects a field before it derives the collations of computed values.
   static Scalar requireDerived(Scalar field) {

@@ -103,7 +103,9 @@ record FromBinder(Binder binder, Scope scope) {
       case From.Renamed renamed -> {
         Item join = item(renamed.join(), lateral);
         renamed.alias().name().ifPresent(scope.level().joinAliases::add);
-        yield named(new Result(join.rows(), join.columns()), "", renamed.alias());
+        Item aliased = named(new Result(join.rows(), join.columns()), "", renamed.alias());
+        binder.observer.aliasedJoin(aliased.rows());
+        yield aliased;
       }
     };
   }

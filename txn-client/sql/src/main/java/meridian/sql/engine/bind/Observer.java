@@ -2,6 +2,7 @@ package meridian.sql.engine.bind;
 
 import java.util.List;
 import java.util.function.Supplier;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
@@ -40,4 +41,7 @@ public interface Observer {
   default Scalar inlined(Supplier<Scalar> binding) {
     return binding.get();
   }
+
+  /// Reports the projection that offers the columns and the whole row of a join under its alias.
+  default void aliasedJoin(Relation rows) {}
 }

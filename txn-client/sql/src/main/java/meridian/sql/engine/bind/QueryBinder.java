@@ -69,7 +69,12 @@ record QueryBinder(Binder binder) {
 
   /// Applies ORDER BY and LIMIT to rows that are not those of a SELECT.
   private Result sorted(Result result, Query.Ordered clauses, Scope outer) {
-    Scope scope = outer.inner().seeing(List.of(Source.unnamed(result.outputs())));
+    // PostgreSQL's texts of views qualify the columns of VALUES with this name.
+    Source source =
+        clauses.body() instanceof Query.Values
+            ? new Source(List.of("*VALUES*"), result.outputs(), Optional.empty(), true, List.of())
+            : Source.unnamed(result.outputs());
+    Scope scope = outer.inner().seeing(List.of(source));
     scope.level().inputs.or(Scalars.ids(result.rows().columns()));
     var sorting = new Sorting(binder, scope, new ArrayList<>(result.outputs()));
     List<Relation.Order> order = sorting.orderBy(clauses.order());

@@ -161,6 +161,7 @@ record ScalarBinder(Binder binder, Scope scope) {
             : name.qualifier().isEmpty();
     Candidate chosen = Overloads.operator(name.sign(), types, mayBeBuiltIn, ofExtension);
     Call call = citext.requireVisible(name.qualifier(), chosen).apply(operands, coercions());
+    Collations.requireAgreement(call.arguments());
     if (call.function().parameters().equals(List.of(RECORD, RECORD))) {
       Collations.requireShared(operands.getFirst(), operands.getLast());
     }

@@ -179,6 +179,11 @@ final class WithQuery {
             declared(fields.get(i).type(), fields.get(i).modifier()),
             declared(column.type(), column.modifier()));
       }
+      if (column.collation() != fields.get(i).collation()) {
+        throw SqlState.COLLATION_MISMATCH.error(
+            "recursive query \"%s\" column %d has collation \"%s\" in non-recursive term but collation \"%s\" overall",
+            written.name(), i + 1, fields.get(i).collation().label, column.collation().label);
+      }
     }
     return Result.of(
         new Relation.Recursion(

@@ -24,7 +24,6 @@ import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.table.StoredRow;
 import meridian.sql.engine.tree.Trigger;
-import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.TriggerDepth;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TriggerSource.Event;
@@ -205,9 +204,10 @@ final class AfterEvents {
                 List.of(cascade.doubt().values()), context.storage().forAction(), context)
             .isEmpty()) {
       // PostgreSQL would keep these rows without their parent.
-      throw SqlState.TRIGGERED_DATA_CHANGE_VIOLATION.error(
-          "a trigger of %s has kept a row that foreign key %s must change: change or delete the row before its parent",
-          key.child().description().name(), key.name());
+      throw SqlError.unsupported(
+          "a trigger of %s that keeps a row which foreign key %s must change"
+              .formatted(key.child().description().name(), key.name()),
+          "change or delete the row before its parent");
     }
   }
 

@@ -288,6 +288,7 @@ final class TableChanges implements RowChanges {
       List<Reference> references) {
     @Nullable Object @Nullable [] before = old.isPresent() ? old.get().values() : null;
     @Nullable Object @Nullable [] now = row.isPresent() ? row.get().values() : null;
+    old.ifPresent(changed -> context.observeChange(() -> writer.table().lockKey(changed)));
     List<Trigger> fired = matching(false, true, event, assigned);
     int first = 0;
     for (;

@@ -61,8 +61,8 @@ record Alterations(Draft draft) {
       return;
     }
     for (TableAction action : statement.actions()) {
-      if (action instanceof Tune(Optional<String> owner)) {
-        owner.ifPresent(draft.lookup()::requireRole);
+      if (action instanceof Tune(var tuning)) {
+        new Tunings(draft).check(statement.name(), tuning);
       }
     }
     if (statement.actions().stream().allMatch(Tune.class::isInstance)) {
@@ -251,7 +251,11 @@ record Alterations(Draft draft) {
           draft.failUnless(ifExists, lacks(column, "a stored generated column"));
         }
       }
-      case TuneColumn _ -> {}
+      case TuneColumn(boolean isOfToast) -> {
+        if (isOfToast) {
+          new Tunings(draft).requireVariableLength(column);
+        }
+      }
     }
   }
 

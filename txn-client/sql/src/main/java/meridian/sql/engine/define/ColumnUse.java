@@ -1,11 +1,13 @@
 package meridian.sql.engine.define;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.bind.Observer;
 import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.schema.BoundCatalog;
@@ -17,7 +19,7 @@ import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.RecordType;
 
 /// Finds out whether a view reads a column of a table.
-final class ColumnUse {
+final class ColumnUse implements Observer {
   private final int rowType;
   private final int position;
   private final String name;
@@ -25,6 +27,11 @@ final class ColumnUse {
   private final BitSet wanted = new BitSet();
   private final BitSet read = new BitSet();
   private final Set<NamedQuery> visited = new HashSet<>();
+
+  private final Set<List<Scalar.Column>> aliasedJoins = new HashSet<>();
+
+  /// What those joins compute in case the query reads it, from the outermost on.
+  private final List<Relation.Definition> offers = new ArrayList<>();
 
   private ColumnUse(TableDescription table, int position) {
     this.rowType = table.rowType().oid();
@@ -40,9 +47,18 @@ final class ColumnUse {
     }
     View view = catalog.view(definition);
     var use = new ColumnUse(table, table.position(place));
-    use.visit(
-        new Binder(view.scope(), NeutralContext.INSTANCE, List.of()).query(view.query()).rows());
+    use.visit(new Binder(view.scope(), NeutralContext.INSTANCE, use).query(view.query()).rows());
+    for (Relation.Definition offer : use.offers) {
+      if (use.read.get(offer.column().id())) {
+        use.visit(offer.value());
+      }
+    }
     return use.selectsField || use.read.intersects(use.wanted);
+  }
+
+  @Override
+  public void aliasedJoin(Relation rows) {
+    aliasedJoins.add(rows.columns());
   }
 
   private void visit(Relation rows) {
@@ -51,6 +67,11 @@ final class ColumnUse {
         if (scan.table().rowType().oid() == rowType && scan.positions().contains(position)) {
           wanted.set(scan.columns().get(scan.positions().indexOf(position)).id());
         }
+      }
+      case Relation.Project join
+          when join.input() instanceof Relation.Join && aliasedJoins.contains(join.columns()) -> {
+        offers.addAll(join.definitions());
+        visit(join.input());
       }
       // This only offers all columns and the whole row to the query.
       case Relation.Project(Relation.Scan scan, _) -> visit(scan);

@@ -234,7 +234,7 @@ record Columns(Draft draft) {
   private void setGenerated(long table, ColumnDefinition column, String sql) {
     TableDescription description = draft.description(table);
     List<RecordType> row = List.of(TableRules.row(description));
-    Scalar value = draft.binder().expression(StatementParser.expression(sql), row);
+    Scalar value = draft.normalizer().expression(sql, row, Optional.empty()).value();
     if (Scalars.columns(value).stream()
         .anyMatch(
             position ->

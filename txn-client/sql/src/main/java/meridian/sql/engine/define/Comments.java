@@ -5,8 +5,10 @@ import java.util.Optional;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Definition.Comment;
 import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SchemaStatement;
 
@@ -72,6 +74,21 @@ record Comments(Draft draft) {
   void rename(TableDefinition table, String part, String from, String to) {
     find(table.number(), part, from)
         .ifPresent(comment -> draft.put(comment.on(table.number(), to)));
+  }
+
+  /// Removes the comments on a partition's attached indexes and keys over a column. PostgreSQL
+  /// creates these anew when the column's type changes.
+  void removeFromAttached(TableDefinition table, int place) {
+    for (IndexDefinition index : table.indexes()) {
+      if (index.isAttached() && index.places().contains(place)) {
+        draft
+            .names()
+            .indexName(table, index)
+            .ifPresent(name -> set(table.number(), Comment.INDEX, name, ""));
+        Names.key(table, index)
+            .ifPresent(key -> set(table.number(), Comment.CONSTRAINT, Names.of(key), ""));
+      }
+    }
   }
 
   /// Removes the comments whose objects have been dropped.

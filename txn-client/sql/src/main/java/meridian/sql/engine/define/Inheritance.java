@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.ExpiryPolicy;
+import meridian.sql.catalog.IndexDeclaration.Status;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.Placement;
@@ -56,7 +57,7 @@ record Inheritance(Draft draft) {
                     isNew
                         || (!draft.leavesPartitions
                             && old.flatMap(one -> one.index(index.number())).isEmpty()))
-            .forEach(index -> copy(parent, index, draft.table(child.number())));
+            .forEach(index -> copy(parent, index, draft.table(child.number()), isNew));
         PartitionTree.constraints(parent)
             .forEach(one -> copy(parent, one, draft.table(child.number())));
       }
@@ -115,11 +116,32 @@ record Inheritance(Draft draft) {
     }
   }
 
-  private void copy(TableDefinition parent, IndexDefinition index, TableDefinition child) {
+  /// In PostgreSQL, a new index of the parent takes over any invalid one, but a new partition gets
+  /// a valid one beside it.
+  private void copy(
+      TableDefinition parent,
+      IndexDefinition index,
+      TableDefinition child,
+      boolean isNewPartition) {
     if (PartitionTree.copyOf(parent, index, child).isPresent()) {
       return;
     }
-    if (PartitionTree.attachable(parent, index, child).isEmpty()) {
+    if (!isNewPartition && PartitionTree.hasUnfilled(parent, index, child)) {
+      throw SqlError.unsupported(
+          "taking over an invalid index of " + child.name(), "run REINDEX, or drop that index");
+    }
+    Optional<IndexDefinition> existing =
+        PartitionTree.attachable(parent, index, child).stream().findFirst();
+    if (isNewPartition
+        && existing
+            .flatMap(one -> child.index(one.number()))
+            .filter(one -> !draft.tree().isComplete(child, one))
+            .isPresent()) {
+      throw SqlError.unsupported(
+          "attaching " + child.name() + " while its own partitions lack one of its indexes",
+          "complete that index, or drop it");
+    }
+    if (existing.isEmpty()) {
       var template = new TableTemplate(draft, parent, Set.of());
       Names.key(parent, index)
           .ifPresentOrElse(
@@ -127,8 +149,16 @@ record Inheritance(Draft draft) {
               () -> new Indexes(draft).create(template.index(index, draft.names().of(child))));
     }
     TableDefinition indexed = draft.table(child.number());
-    IndexDefinition copy = PartitionTree.attachable(parent, index, indexed).getFirst();
+    IndexDefinition copy =
+        existing.orElseGet(
+            () -> created(PartitionTree.attachable(parent, index, indexed).getLast()));
     draft.put(indexed.replacing(copy, copy));
+  }
+
+  private static IndexDefinition created(IndexDefinition index) {
+    return index.declared().status() == Status.ATTACHED_TO_KEY
+        ? index.with(Status.CREATED_FOR_KEY)
+        : index;
   }
 
   private void copy(

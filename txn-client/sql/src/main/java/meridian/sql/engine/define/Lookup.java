@@ -19,9 +19,9 @@ import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.SchemaStatement.Kind;
+import meridian.sql.syntax.SchemaStatement.Signature;
 import meridian.sql.syntax.SchemaStatement.Target;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.TypeName;
 
 /// Finds the existing objects that a statement names, and fails as PostgreSQL does otherwise.
 record Lookup(Draft draft) {
@@ -145,7 +145,9 @@ record Lookup(Draft draft) {
     requireQualifier(name);
     if (draft.names().relation(name).isEmpty()) {
       draft.names().rejectComposite(name);
-      if (name.size() == 1 && SystemCatalog.isSystemRelation(name.getFirst())) {
+      if (name.size() == 1
+          && (SystemCatalog.isSystemRelation(name.getFirst())
+              || SystemCatalog.isSystemIndex(name.getFirst()))) {
         throw SqlError.unsupported(
             "changing the system catalog " + name.getFirst(), "name a relation of your own");
       }
@@ -206,16 +208,18 @@ record Lookup(Draft draft) {
     return type;
   }
 
-  Definition.Routine routine(List<String> name, Optional<List<TypeName>> parameters, Kind kind) {
+  Definition.Routine routine(List<String> name, Optional<Signature> parameters, Kind kind) {
     requireQualifier(name);
     Optional<List<String>> types =
-        parameters.map(all -> all.stream().map(new Routines(draft)::typeText).toList());
+        parameters.map(all -> all.inputs().stream().map(new Routines(draft)::typeText).toList());
+    boolean mayHaveOutputs =
+        kind != Kind.FUNCTION && parameters.filter(Signature::hasModes).isEmpty();
     List<Definition.Routine> found =
         draft.names().functions(name).stream()
             .filter(
                 one ->
                     types
-                        .map(wanted -> hasTypes(one.source(), wanted))
+                        .map(wanted -> hasTypes(one.source(), wanted, mayHaveOutputs))
                         .orElse(kind == Kind.ROUTINE || kindOf(one) == kind))
             .toList();
     if (kind != Kind.ROUTINE && found.size() == 1 && kindOf(found.getFirst()) != kind) {
@@ -242,9 +246,11 @@ record Lookup(Draft draft) {
   }
 
   /// A procedure may also be named with the types of all its parameters.
-  private static boolean hasTypes(FunctionSource source, List<String> types) {
+  private static boolean hasTypes(
+      FunctionSource source, List<String> types, boolean mayHaveOutputs) {
     return source.types().equals(types)
-        || (source.isProcedure()
+        || (mayHaveOutputs
+            && source.isProcedure()
             && source.parameters().stream()
                 .map(FunctionSource.Parameter::type)
                 .toList()

@@ -9,6 +9,7 @@ import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.ConstraintTiming;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TableAction;
 import meridian.sql.syntax.TableElement;
 
@@ -93,9 +94,8 @@ record PartitionActions(Draft draft) {
           throw SqlState.INVALID_TABLE_DEFINITION.error(
               "cannot drop inherited constraint \"%s\" of relation \"%s\"", name, table.name());
       case TableAction.SetTiming(String name, _) when isInherited(table, name) ->
-          throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
-              "cannot alter constraint \"%s\" on relation \"%s\", which is derived",
-              name, table.name());
+          throw SqlError.unsupported(
+              "altering the inherited constraint " + name, "alter that of the partitioned table");
       case TableAction.AddConstraint(TableElement.KeyOfIndex _) when table.isPartitioned() ->
           throw SqlState.FEATURE_NOT_SUPPORTED.error(
               "ADD CONSTRAINT USING INDEX is not supported on partitioned tables");

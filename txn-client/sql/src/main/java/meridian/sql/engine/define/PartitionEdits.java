@@ -60,6 +60,8 @@ record PartitionEdits(Draft draft) {
     Normalizer.Expression term =
         draft.normalizer().expression(sql, List.of(TableRules.row(table)), Optional.empty());
     Scalar value = term.value();
+    var field = new Field("partition key", value.type(), value.modifier());
+    Columns.requireConcrete(field);
     Columns.requireImmutable(value, "partition key expression");
     if (Scalars.columns(value).isEmpty()
         || Scalars.columns(value).stream()
@@ -70,8 +72,7 @@ record PartitionEdits(Draft draft) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "cannot use a constant or a generated column in partition key");
     }
-    var field = new Field("partition key", value.type(), value.modifier());
-    Columns.requireConcrete(field);
+
     new Indexes(draft).checkKeys(List.of(field));
     if (value.type().base() instanceof CitextType) {
       throw SqlError.unsupported("partitioning by citext", "partition by lower() of the column");
@@ -84,6 +85,10 @@ record PartitionEdits(Draft draft) {
   }
 
   TableDefinition partitioned(List<String> name) {
+    if (draft.lookup().relation(name).index().isPresent()) {
+      throw SqlError.unsupported(
+          "naming an index as a partitioned table", "use ALTER INDEX ... ATTACH PARTITION");
+    }
     TableDefinition table = draft.lookup().table(name);
     if (!table.isPartitioned()) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(

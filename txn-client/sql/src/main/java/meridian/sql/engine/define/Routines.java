@@ -122,7 +122,10 @@ record Routines(Draft draft) {
     Definition.Routine function =
         draft
             .lookup()
-            .routine(statement.function(), Optional.of(List.of()), SchemaStatement.Kind.ROUTINE);
+            .routine(
+                statement.function(),
+                Optional.of(new SchemaStatement.Signature(List.of(), true)),
+                SchemaStatement.Kind.ROUTINE);
     if (!function.source().isTrigger()) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "function %s must return type trigger", function.name());

@@ -34,7 +34,7 @@ public sealed interface RowWork {
   record Copy(long from, long table, Map<Integer, Scalar> values) implements RowWork {}
 
   /// Inserts the rows of a query.
-  record Fill(long table, StoredQuery query) implements RowWork {}
+  record Fill(long table, StoredQuery query, boolean isConcurrent) implements RowWork {}
 
   /// Deletes all rows.
   record Clear(long table) implements RowWork {}

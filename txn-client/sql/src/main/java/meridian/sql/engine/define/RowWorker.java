@@ -12,6 +12,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Partitioning;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Temporary;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.PreparedQuery;
@@ -24,6 +25,7 @@ import meridian.sql.engine.table.StoredRow;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TriggerSource;
 import org.jspecify.annotations.Nullable;
@@ -170,16 +172,41 @@ record RowWorker(Definer.Step step) {
   }
 
   private long fill(RowWork.Fill fill) {
-    var scope = SchemaRunner.bound(step).scope(fill.query().relations());
-    Batches rows =
-        PreparedQuery.of(fill.query().sql(), List.of(), scope, step)
-            .run(List.of(), step, step.memory());
+    Optional<TableDefinition> table = step.catalog().stored().table(fill.table());
+    Batches rows = run(fill, fill.query().sql());
     Backfill target = rowsOf(fill.table());
     long count = 0;
-    for (var batch = rows.next(Batches.SIZE); !batch.isEmpty(); batch = rows.next(Batches.SIZE)) {
-      target.insert(batch);
-      count += batch.size();
+    try {
+      for (var batch = rows.next(Batches.SIZE); !batch.isEmpty(); batch = rows.next(Batches.SIZE)) {
+        if (!step.catalog().stored().table(fill.table()).equals(table)) {
+          throw SqlError.unsupported(
+              "a query that changes the definition of the table that it fills",
+              "change it in a statement of its own");
+        }
+        target.insert(batch);
+        count += batch.size();
+      }
+    } catch (SqlError failed) {
+      if (fill.isConcurrent()
+          && failed.state().equals(SqlState.UNIQUE_VIOLATION.code())
+          && hasEqualRows(fill)) {
+        throw SqlState.CARDINALITY_VIOLATION.error(
+            "new data for the materialized view contains duplicate rows without any null columns");
+      }
+      throw failed;
     }
     return count;
+  }
+
+  private boolean hasEqualRows(RowWork.Fill fill) {
+    String sql =
+        "SELECT FROM (%s) AS q WHERE q.* IS NOT NULL GROUP BY CAST(q.* AS text) HAVING count(*) > 1"
+            .formatted(fill.query().sql());
+    return !run(fill, sql).next(1).isEmpty();
+  }
+
+  private Batches run(RowWork.Fill fill, String sql) {
+    var scope = SchemaRunner.bound(step).scope(fill.query().relations());
+    return PreparedQuery.of(sql, List.of(), scope, step).run(List.of(), step, step.memory());
   }
 }

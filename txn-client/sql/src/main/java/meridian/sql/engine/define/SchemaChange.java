@@ -114,13 +114,7 @@ public record SchemaChange(
       case CreateTrigger create -> new Routines(draft).create(create);
       case SchemaStatement.Attach attach -> new PartitionEdits(draft).apply(attach);
       case SchemaStatement.AttachIndex attach -> new PartitionEdits(draft).apply(attach);
-      case Tune tune ->
-          draft
-              .lookup()
-              .ifFound(
-                  tune.target(),
-                  tune.ifExists(),
-                  _ -> tune.owner().ifPresent(draft.lookup()::requireRole));
+      case Tune tune -> new Tunings(draft).apply(tune);
       case Rename rename -> new Renames(draft).rename(rename);
       case RenamePart rename -> new Renames(draft).rename(rename);
       case Move move -> new Renames(draft).move(move);

@@ -14,6 +14,7 @@ import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition.Sequence;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.system.ObjectTexts;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
@@ -43,16 +44,12 @@ record SequenceEdits(Draft draft) {
       return ALL.get(index);
     }
 
-    /// The type is not stored, but a default bound shows it.
     static Range of(Sequence sequence) {
-      return ALL.stream()
-          .filter(
-              one ->
-                  one.least <= sequence.least()
-                      && sequence.most() <= one.most
-                      && (one.most == sequence.most() || one.least == sequence.least()))
-          .findFirst()
-          .orElse(ALL.getLast());
+      return of(ObjectTexts.typeOf(sequence));
+    }
+
+    int bits() {
+      return Long.bitCount(most) + 1;
     }
   }
 
@@ -129,7 +126,8 @@ record SequenceEdits(Draft draft) {
             step,
             least,
             most,
-            isIdentity);
+            isIdentity,
+            range.bits());
     check(sequence, range, options);
     draft.naming().requireFreeRelation(name);
     draft.naming().requireFreeType(name);
@@ -221,7 +219,8 @@ record SequenceEdits(Draft draft) {
             step,
             least,
             most,
-            old.isOfColumn());
+            old.isOfColumn(),
+            range.bits());
     check(changed, range, options);
     boolean restarts = options.has(Option.RESTART);
     if (!restarts && (step > 0) != (old.step() > 0)) {

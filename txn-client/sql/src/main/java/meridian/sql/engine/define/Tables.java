@@ -170,7 +170,7 @@ record Tables(Draft draft) {
               List.of()));
     }
     if (statement.hasData()) {
-      draft.work.add(new RowWork.Fill(table, StoredQuery.parse(query.stored())));
+      draft.work.add(new RowWork.Fill(table, StoredQuery.parse(query.stored()), false));
     }
   }
 
@@ -222,7 +222,8 @@ record Tables(Draft draft) {
     draft.put(table.holding(contents(statement.hasData())));
     long emptied = clear(table);
     if (statement.hasData()) {
-      draft.work.add(new RowWork.Fill(emptied, StoredQuery.parse(view.query())));
+      draft.work.add(
+          new RowWork.Fill(emptied, StoredQuery.parse(view.query()), statement.isConcurrent()));
     }
   }
 

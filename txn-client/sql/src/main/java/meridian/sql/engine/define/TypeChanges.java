@@ -87,6 +87,7 @@ record TypeChanges(Draft draft) {
     }
     // What an unfinished change has established for the old values says nothing about the new ones.
     draft.edit(table.number(), now -> Guards.without(now, Guards.reading(now, column)).with(typed));
+    new Comments(draft).removeFromAttached(table, column.place());
     checkValue(table.number(), typed, to);
     checkUses(old, column, from.type().base(), to.type().base());
     if (ExpiryPolicy.of(table)

@@ -101,7 +101,9 @@ record ExpressionText(Subject subject, Namespace names) {
       case Expr.Star(_, List<String> name) when value instanceof Scalar.Call ->
           new Term(Form.COLUMN, Piece.of(Identifiers.quoteIdent(name.getLast()), ".*"));
       case Expr.Name(_, List<String> parts)
-          when parts.size() == 1 || value instanceof Scalar.Column ->
+          when parts.size() == 1
+              || value instanceof Scalar.Column
+              || parts.getLast().equals("tableoid") ->
           values().column(value, parts.getLast());
       case Expr.Star _ when value instanceof Scalar.Column -> values().column(value, "");
       case Expr.Prefix not when not.operator().equals("NOT") -> comparisons.negation(not);

@@ -21,6 +21,7 @@ import meridian.sql.syntax.Token;
 /// @param showsNames whether the names of the results can matter
 record QueryText(Subject subject, List<String> columns, boolean showsNames) {
   private static final String UNNAMED = "?column?";
+  private static final String VALUES = "\"*VALUES*\"";
 
   /// A query with the clauses around it, however parentheses have nested them.
   private record Shape(List<Query.Named> with, Query body, Optional<Query.Ordered> clauses) {
@@ -34,8 +35,8 @@ record QueryText(Subject subject, List<String> columns, boolean showsNames) {
       }
       if (query instanceof Query.Ordered ordered) {
         Shape inner = of(ordered.body());
-        if (inner.clauses.isPresent() || !ordered.lock().isEmpty()) {
-          throw new Unprintable("a locking clause, or clauses on both sides of a parenthesis");
+        if (inner.clauses.isPresent()) {
+          throw new Unprintable("clauses on both sides of a parenthesis");
         }
         return new Shape(inner.with, inner.body, Optional.of(ordered));
       }
@@ -67,20 +68,24 @@ record QueryText(Subject subject, List<String> columns, boolean showsNames) {
         switch (shape.body()) {
           case Query.Select select -> select(select, shape.order(), expressions);
           case Query.SetOperation operation -> operand(operation, names);
-          case Query.Values values when shape.order().isEmpty() -> values(values, expressions);
-          default -> throw new Unprintable("sorted VALUES");
+          case Query.Values values -> values(values, expressions);
+          case Query.With _, Query.Ordered _ ->
+              throw new IllegalStateException("not a body: " + shape.body());
         };
     var parts = new ArrayList<>(List.of(with, body.text()));
     if (!shape.order().isEmpty()) {
-      boolean isByPosition = shape.body() instanceof Query.SetOperation;
+
       List<Piece> keys =
           shape.order().stream()
               .map(
                   one ->
                       CallText.directed(
-                          isByPosition
-                              ? Piece.of(String.valueOf(position(one.key(), body.outputs()) + 1))
-                              : key(one.key(), body.outputs(), expressions),
+                          switch (shape.body()) {
+                            case Query.SetOperation _ ->
+                                Piece.of(String.valueOf(position(one.key(), body.outputs()) + 1));
+                            case Query.Values _ -> valuesKey(one.key(), body.outputs());
+                            default -> key(one.key(), body.outputs(), expressions);
+                          },
                           one))
               .toList();
       parts.add(Piece.clause("ORDER BY", 1, Piece.list(keys)));
@@ -93,6 +98,11 @@ record QueryText(Subject subject, List<String> columns, boolean showsNames) {
         .clauses()
         .flatMap(Query.Ordered::limit)
         .ifPresent(limit -> parts.add(limit(limit, expressions)));
+    if (shape.body() instanceof Query.Select select) {
+      shape
+          .clauses()
+          .ifPresent(all -> parts.add(new LockText(names).of(all.lock(), select.from())));
+    }
     return new Body(out -> out.nested(Piece.joined("", parts)), body.outputs());
   }
 
@@ -150,14 +160,46 @@ record QueryText(Subject subject, List<String> columns, boolean showsNames) {
         IntStream.range(0, first.size())
             .mapToObj(i -> new Value(first.get(i).term(), first.get(i).bound(), "column" + (i + 1)))
             .toList();
-    if (!columns.isEmpty() && !columns.equals(outputs.stream().map(Value::name).toList())) {
-      throw new Unprintable("VALUES with the names of a view");
-    }
+
     List<Piece> rows =
         values.rows().stream()
             .map(row -> Piece.of("(", Piece.joined(",", expressions.fields(row, false)), ")"))
             .toList();
-    return new Body(Piece.of(start("VALUES "), Piece.list(rows)), outputs);
+    if (columns.isEmpty() || columns.equals(outputs.stream().map(Value::name).toList())) {
+      return new Body(Piece.of(start("VALUES "), Piece.list(rows)), outputs);
+    }
+    // Only a select list can give the columns other names.
+    List<Piece> items =
+        IntStream.range(0, outputs.size())
+            .mapToObj(
+                i ->
+                    Piece.of(
+                        valuesColumn(i),
+                        columns.get(i).equals(outputs.get(i).name())
+                            ? ""
+                            : " AS " + Identifiers.quoteIdent(columns.get(i))))
+            .toList();
+    return new Body(
+        Piece.of(
+            start("SELECT "),
+            (Piece) out -> out.lines(items),
+            Piece.clause("FROM", 2, Piece.of("(VALUES ", Piece.list(rows), ") ", VALUES))),
+        outputs);
+  }
+
+  private Piece valuesKey(Expr key, List<Value> outputs) {
+    int position =
+        key instanceof Expr.Name(_, List<String> name)
+            ? outputs.stream().map(Value::name).toList().indexOf(name.getLast())
+            : position(key, outputs);
+    if (position < 0) {
+      throw new Unprintable("VALUES that are sorted by an expression");
+    }
+    return valuesColumn(position);
+  }
+
+  private static Piece valuesColumn(int position) {
+    return Piece.of(VALUES, ".column" + (position + 1));
   }
 
   private static Piece start(String keyword) {

@@ -95,7 +95,17 @@ record ValueText(Subject subject) {
   Term column(Scalar value, String name) {
     if (!(value instanceof Scalar.Column column)) {
       if (name.equals("tableoid")) {
-        throw new Unprintable("a system column");
+        // It is computed from the whole row.
+        Range range =
+            Scalars.columns(value).stream()
+                .boxed()
+                .findFirst()
+                .map(subject.places::get)
+                .orElseThrow(() -> new Unprintable("a system column without a table"))
+                .range();
+        return new Term(
+            Form.COLUMN,
+            Piece.of(range.name.isEmpty() ? "" : Identifiers.quoteIdent(range.name) + ".", name));
       }
       // It has the name of the columns that it merges.
       Optional<Range.Place> merged =

@@ -60,16 +60,22 @@ final class LockOperator implements Operator {
     Batches rows = input.open(frame);
     if (waiting == Relation.Lock.Waiting.SKIP_LOCKED) {
       var candidates = new ArrayList<@Nullable Object[]>();
-      return max -> nextFree(max, rows, candidates, locks, shares, frame);
+      return max -> reported(nextFree(max, rows, candidates, locks, shares, frame), frame);
     }
     return max -> {
       List<@Nullable Object[]> batch = rows.next(max);
       locks.lock(
-          batch.stream().flatMap(row -> keys(row, frame).stream()).toList(),
+          batch.stream().flatMap(row -> keys(row, frame, false).stream()).toList(),
           shares,
           waiting == Relation.Lock.Waiting.WAIT);
-      return batch;
+      return reported(batch, frame);
     };
+  }
+
+  private List<@Nullable Object[]> reported(List<@Nullable Object[]> batch, Frame frame) {
+    var context = (StorageContext) frame.context();
+    batch.forEach(row -> context.observeLock(() -> keys(row, frame, true)));
+    return batch;
   }
 
   /// @param candidates the rows that have been read, but neither returned nor skipped
@@ -88,7 +94,8 @@ final class LockOperator implements Operator {
         return List.of();
       }
       List<Integer> locked =
-          locks.lockFree(candidates.stream().map(row -> keys(row, frame)).toList(), shares, max);
+          locks.lockFree(
+              candidates.stream().map(row -> keys(row, frame, false)).toList(), shares, max);
       List<@Nullable Object[]> batch = locked.stream().map(candidates::get).toList();
       candidates.subList(0, locked.size() < max ? candidates.size() : locked.getLast() + 1).clear();
       if (!batch.isEmpty()) {
@@ -97,10 +104,10 @@ final class LockOperator implements Operator {
     }
   }
 
-  private List<Key> keys(@Nullable Object[] row, Frame frame) {
+  private List<Key> keys(@Nullable Object[] row, Frame frame, boolean includesTemporary) {
     var keys = new ArrayList<Key>(versions.length);
     for (int i = 0; i < versions.length; i++) {
-      if (!tables.get(i).isTemporary()
+      if ((includesTemporary || !tables.get(i).isTemporary())
           && versions[i].evaluate(row, frame) instanceof byte[] version) {
         keys.add(tables.get(i).lockKey(version));
       }

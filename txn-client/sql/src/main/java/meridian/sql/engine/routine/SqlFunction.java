@@ -19,6 +19,7 @@ import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles a function in SQL. Its result is the first row of its last statement, or all rows if it
@@ -31,11 +32,19 @@ final class SqlFunction {
     Names names = unit.arguments();
     Signature signature = unit.signature;
     var statements = new ArrayList<Sql>();
+    var calls = new ArrayList<Sql>();
     for (String text : Source.statements(body)) {
-      Source.refuseTransactionControl(Lexer.tokens(text).getFirst());
+      Token first = Lexer.tokens(text).getFirst();
+      Source.refuseTransactionControl(first);
       statements.add(unit.sql(text, names));
+      if (first.is("CALL")) {
+        calls.add(statements.getLast());
+      }
     }
     boolean hasResult = !signature.result().equals(VOID);
+    if (hasResult && !calls.isEmpty() && calls.getLast().equals(statements.getLast())) {
+      throw callWithOutputs();
+    }
     if (hasResult && (statements.isEmpty() || !statements.getLast().returnsRows())) {
       throw mismatch(
           signature,
@@ -59,11 +68,18 @@ final class SqlFunction {
           List<Field> last = List.of();
           for (Sql statement : statements) {
             last = statement.isData() ? statement.bind(types, catalog, context) : List.of();
+            if (!last.isEmpty() && calls.contains(statement)) {
+              throw callWithOutputs();
+            }
           }
           if (hasResult) {
             var _ = isOneColumn(last, signature);
           }
         });
+  }
+
+  private static SqlError callWithOutputs() {
+    return SqlError.unsupported("a result of CALL in an SQL function", "use PL/pgSQL");
   }
 
   private static StatementResult deliver(

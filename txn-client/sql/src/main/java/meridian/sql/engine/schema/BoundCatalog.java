@@ -11,6 +11,7 @@ import meridian.sql.catalog.CollateClause;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Temporary;
@@ -111,9 +112,15 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
     if (!name.getLast().startsWith("_")) {
       return Optional.empty();
     }
-    List<String> element =
-        Relation.concat(name.subList(0, name.size() - 1), List.of(name.getLast().substring(1)));
-    return names.type(element).map(found -> type(found).array());
+    List<String> schema = name.subList(0, name.size() - 1);
+    String element = name.getLast().substring(1);
+    // The array types of `t` and `_t` both get further underscores.
+    String plain = element.replaceFirst("^_+", "");
+    if (!plain.equals(element) && names.type(Relation.concat(schema, List.of(plain))).isPresent()) {
+      throw SqlError.unsupported(
+          "the array type name " + name.getLast(), "write the type of its elements with []");
+    }
+    return names.type(Relation.concat(schema, List.of(element))).map(found -> type(found).array());
   }
 
   /// Returns a user's type, or the row type of a table or a view.
@@ -262,7 +269,11 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
 
   RecordType rowType(Definition relation, List<Field> fields) {
     int oid = Oids.ofType(relation);
-    return RecordType.named(oid, oid + 1, names.of(relation).name(), fields);
+    List<Integer> ancestors =
+        relation instanceof TableDefinition table
+            ? new PartitionTree(stored()).ancestors(table).stream().map(Oids::ofType).toList()
+            : List.of();
+    return RecordType.named(oid, oid + 1, names.of(relation).name(), fields, ancestors);
   }
 
   static SqlError untranslated(String object, String remedy) {

@@ -62,6 +62,11 @@ final class Attempt {
     }
   }
 
+  /// Notes an error that ends the rows, but not the statement.
+  void addFailure(String state) {
+    add(-2, state.getBytes(UTF_8));
+  }
+
   private void add(int length, byte[] bytes) {
     if (digest == null) {
       digest = Sha256.start();

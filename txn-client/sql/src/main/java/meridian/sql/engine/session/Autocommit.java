@@ -56,6 +56,7 @@ record Autocommit(Environment environment) {
           restoreSettings.run();
           dropNotices.run();
           var state = new TransactionState(portal.time, catalog, environment.temporary);
+          state.deferred.suspendFor(environment.disabledKeys::contains);
           begin.accept(tx, state);
           Optional<Transaction> writer = isReadOnly ? Optional.empty() : Optional.of(tx);
           var runner = new StatementRunner(environment, state, tx, writer, isolation);

@@ -40,7 +40,6 @@ final class Block {
 
   final TransactionState state;
   private final Environment environment;
-  private final DisabledKeys disabledKeys;
 
   /// Undoes what the transaction has changed in the session.
   private final Runnable restoreSession;
@@ -77,8 +76,8 @@ final class Block {
 
   boolean hasFailed;
 
-  Block(Environment environment, DisabledKeys disabledKeys, BlockHistory history) {
-    this.disabledKeys = disabledKeys;
+  Block(Environment environment, BlockHistory history) {
+
     this.environment = environment;
     this.history = history;
     this.state =
@@ -86,11 +85,11 @@ final class Block {
             environment.statementTime, environment.catalogs.confirmed(), environment.temporary);
     this.restoreSession = sessionSavepoint();
     environment.settings.beginTransaction();
-    state.deferred.suspendFor(disabledKeys::contains);
+    state.deferred.suspendFor(environment.disabledKeys::contains);
   }
 
   private Runnable sessionSavepoint() {
-    List<Runnable> undos = List.of(environment.savepoint(), disabledKeys.savepoint());
+    List<Runnable> undos = List.of(environment.savepoint(), environment.disabledKeys.savepoint());
     return () -> undos.forEach(Runnable::run);
   }
 
@@ -178,7 +177,7 @@ final class Block {
             tx,
             settings.isOn(Setting.TRANSACTION_READ_ONLY) ? Optional.empty() : Optional.of(tx),
             Optional.of(isolation).filter(_ -> locksRows));
-    if (!disabledKeys.isEmpty()) {
+    if (!environment.disabledKeys.isEmpty()) {
       journal = Optional.empty(); // A replay would check them at once, and cascade.
     }
     try {

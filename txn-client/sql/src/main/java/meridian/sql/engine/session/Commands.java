@@ -2,7 +2,9 @@ package meridian.sql.engine.session;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import meridian.sql.engine.PreparedQuery;
@@ -146,7 +148,7 @@ final class Commands {
         new Steps(transactions, environment, portal, utility instanceof Control.SetConstraints);
     StatementResult result = Utilities.run(utility, host);
     if (utility instanceof SchemaStatement.AlterTable alter) {
-      transactions.disabledKeys.observe(alter, host);
+      environment.disabledKeys.observe(alter, host);
     }
     return result;
   }
@@ -161,7 +163,12 @@ final class Commands {
                   .toList();
             });
     var statement = new Prepared(written.statement(), types);
-    describe(statement);
+    Binder.BoundCommand bound =
+        transactions.bind(
+            context ->
+                PreparedQuery.bind(
+                    written.statement().parsed().statement(), types, context.catalog(), context));
+    statement.describe(bound.command().result(), bound.parameterTypes());
     named.add(written.name(), statement, outer.bytes());
   }
 
@@ -197,9 +204,10 @@ final class Commands {
   private void declare(Request.Declare written, Arguments parameters, Prepared outer) {
     var query = new Prepared(written.query(), outer.parameterTypes(), outer.source());
     PreparedQuery plan = transactions.bind(query::plan);
-    if (plan.hasEffects() && (written.isHeld() || !plan.onlyLocks())) {
+    if (plan.hasEffects()
+        && (written.isHeld() || written.scrolls().orElse(false) || !plan.onlyLocks())) {
       throw SqlError.unsupported(
-          "a cursor that changes something, or that locks rows and has WITH HOLD",
+          "a cursor that changes something, or that locks rows and has WITH HOLD or SCROLL",
           "run its query with a LIMIT");
     }
     if (!written.isHeld() && transactions.block().isEmpty()) {
@@ -208,13 +216,29 @@ final class Commands {
     cursors.requireUnused(written.name());
     Portal portal = portals.apply(new Portal.Binding(query, parameters, List.of()));
     portal.hasStarted = true;
+    // Each run, and each replay of the transaction, has rows of its own.
+    var lastRun = new AtomicReference<CursorRows>();
+    boolean isInBlock = transactions.block().isPresent();
     try {
-      var _ = run(query, parameters, portal);
+      transactions.run(
+          query,
+          running -> {
+            var rows = new CursorRows(isInBlock, written.isHeld());
+            lastRun.set(rows);
+            PreparedQuery current = query.plan(running);
+            return rows.compute(current, parameters.as(current.parameterTypes(), running), running);
+          },
+          portal);
     } catch (RuntimeException failed) {
       portal.close();
       throw failed;
     }
-    cursors.declare(written.name(), portal, written.isHeld(), transactions.block().isPresent());
+    CursorRows rows = Objects.requireNonNull(lastRun.get());
+    portal.setResult(rows.deliver(portal.result()));
+    portal.setResult(
+        new StatementResult(
+            "SELECT", query.fields(), new CursorPosition(portal, written.scrolls()), 0));
+    cursors.declare(written.name(), portal, rows, written.isHeld(), isInBlock);
   }
 
   private void discardAll() {

@@ -2,12 +2,13 @@ package meridian.sql.engine.session;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
@@ -18,8 +19,8 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
-/// The portals of a session that have a name, from DECLARE or from the protocol. They move only
-/// forward. The empty name is that of the unnamed portal, which the next one replaces.
+/// The portals of a session that have a name, from DECLARE or from the protocol. The empty name is
+/// that of the unnamed portal, which the next one replaces.
 public final class Cursors {
   /// @param serial its position in the order of creation
   /// @param isHeld whether it outlives its transaction
@@ -32,12 +33,9 @@ public final class Cursors {
   /// The last cursor that existed when the last transaction ended.
   private long serialCommitted;
 
-  /// The cursors that are neither before their first row nor after their last.
-  private final Set<Portal> onRow = new HashSet<>();
-
   /// The cursors from DECLARE that would still need their tables in PostgreSQL, which stores the
   /// rows of a held one at the commit.
-  private final Set<Portal> reading = new HashSet<>();
+  private final Map<Portal, CursorRows> reading = new HashMap<>();
 
   /// The portals that the running statement has moved.
   private final List<Portal> advanced = new ArrayList<>();
@@ -67,13 +65,12 @@ public final class Cursors {
     portal.onClose(quota.memory().reserve(portal.bytes()));
   }
 
-  /// Notes that the running statement moves a portal. If the statement fails, the portal closes,
+  /// Notes that the running statement moves a portal. If the statement fails, the portal does too,
   /// because its next fetch would skip the rows that were not sent.
   public void advance(Portal portal) {
     if (!advanced.contains(portal)) {
       advanced.add(portal);
     }
-    onRow.add(portal);
   }
 
   void requireUnused(String name) {
@@ -103,23 +100,34 @@ public final class Cursors {
     portal.onClose(
         () -> {
           byName.remove(name);
-          onRow.remove(portal);
+
           reading.remove(portal);
         });
   }
 
   /// Like [#add], for DECLARE.
-  void declare(String name, Portal portal, boolean isHeld, boolean isInBlock) {
+  void declare(String name, Portal portal, CursorRows rows, boolean isHeld, boolean isInBlock) {
     add(name, portal, isHeld, isInBlock);
     if (isInBlock) {
-      reading.add(portal);
+      reading.put(portal, rows);
     }
+    try {
+      portal.onClose(quota.memory().reserve(rows.bytes()));
+    } catch (RuntimeException refused) {
+      portal.close();
+      throw refused;
+    }
+  }
+
+  /// Tells the cursors that their transaction has changed a row.
+  void observeChange(Supplier<Key> row) {
+    reading.values().forEach(rows -> rows.observeChange(row));
   }
 
   /// Whether a cursor reads a table, or a table of which that is a partition.
   boolean reads(long table, Catalog catalog) {
     return !reading.isEmpty()
-        && (reading.stream().anyMatch(portal -> portal.binding().statement().uses(table))
+        && (reading.keySet().stream().anyMatch(portal -> portal.binding().statement().uses(table))
             || catalog
                 .table(table)
                 .flatMap(one -> one.partitioning().parent())
@@ -140,29 +148,24 @@ public final class Cursors {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "portal \"%s\" has no rows to fetch: execute it first", fetch.cursor());
     }
-    if (fetch.count() == 0 && onRow.contains(portal)) {
-      throw SqlError.unsupported("reading a cursor's row again", "move it forward");
-    }
+    portal.requireRunnable();
     advance(portal);
     var rows = new RowBuffer(memory.open());
-    long count = 0;
-    while (count < fetch.count()) {
-      List<@Nullable Object[]> batch =
-          source.rows().next((int) Math.min(Batches.SIZE, fetch.count() - count));
-      if (batch.isEmpty()) {
-        break;
-      }
-      count += batch.size();
-      if (!fetch.isMove()) {
-        batch.forEach(rows::add);
-      }
-    }
-    if (count == 0 || count < fetch.count()) {
-      onRow.remove(portal);
-    }
+    long count = move(portal, fetch, fetch.isMove() ? _ -> {} : rows::add);
     return fetch.isMove()
         ? StatementResult.of("MOVE", count)
         : new StatementResult("FETCH", source.fields(), rows.reader(), count);
+  }
+
+  private static long move(Portal portal, Request.Fetch fetch, Consumer<@Nullable Object[]> rows) {
+    Batches source = portal.result().rows();
+    if (source instanceof CursorPosition declared) {
+      return declared.move(fetch, rows);
+    }
+    if (fetch.way() != Request.Fetch.Way.EACH || fetch.count() <= 0) {
+      throw SqlError.unsupported("this movement of a portal", "use DECLARE with SCROLL");
+    }
+    return CursorPosition.forward(source, fetch.count(), rows);
   }
 
   void close(String name) {
@@ -181,7 +184,7 @@ public final class Cursors {
 
   void endStatement(boolean hasFailed) {
     if (hasFailed) {
-      advanced.forEach(Portal::close);
+      advanced.forEach(Portal::fail);
     }
     advanced.clear();
   }

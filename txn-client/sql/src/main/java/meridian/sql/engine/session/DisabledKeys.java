@@ -8,7 +8,7 @@ import meridian.sql.syntax.TableAction;
 
 /// The tables for which the session has run `ALTER TABLE ... DISABLE TRIGGER ALL`, as tools do to
 /// load tables in any order. PostgreSQL then stops enforcing a table's foreign keys. Here they are
-/// only deferred to the commit, and only for this session.
+/// only deferred to the commit, which is refused if one is violated.
 final class DisabledKeys {
   /// The numbers of the tables. A change replaces the set, so that a savepoint can keep it.
   private Set<Long> tables = Set.of();

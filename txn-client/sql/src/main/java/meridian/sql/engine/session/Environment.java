@@ -52,6 +52,7 @@ final class Environment {
   final Session.Options options;
   final Settings settings;
   final Cursors cursors;
+  final DisabledKeys disabledKeys = new DisabledKeys();
   final Cancellation cancellation = new Cancellation();
   final Steps steps = new Steps(cancellation::check);
   final RoundTripReport roundTrips = new RoundTripReport();

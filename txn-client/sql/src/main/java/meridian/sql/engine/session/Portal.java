@@ -35,6 +35,12 @@ public final class Portal implements AutoCloseable {
         throw SqlState.INVALID_CURSOR_NAME.error("the result has been closed");
       };
 
+  private static final Batches FAILED =
+      _ -> {
+        throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+            "the portal cannot be run, because it has failed");
+      };
+
   Instant time;
   Cost cost = new Cost();
   boolean hasStarted;
@@ -102,6 +108,9 @@ public final class Portal implements AutoCloseable {
 
   /// Frees what its rows have needed, once they have been read.
   public void discardRows() {
+    if (result.rows() instanceof CursorPosition) {
+      return; // FETCH may still return to them.
+    }
     result = new StatementResult(result.command(), result.fields(), _ -> List.of(), 0);
     release();
   }
@@ -138,6 +147,20 @@ public final class Portal implements AutoCloseable {
     }
     snapshot.ifPresent(Snapshot::close);
     snapshot = Optional.empty();
+  }
+
+  /// Makes it refuse to go on. As in PostgreSQL, it keeps its name until it is closed.
+  void fail() {
+    release();
+    if (!isClosed()) {
+      result = new StatementResult(result.command(), result.fields(), FAILED, result.count());
+    }
+  }
+
+  void requireRunnable() {
+    if (result.rows().equals(FAILED)) {
+      var _ = FAILED.next(1);
+    }
   }
 
   boolean isClosed() {

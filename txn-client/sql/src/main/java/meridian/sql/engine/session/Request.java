@@ -58,10 +58,21 @@ sealed interface Request {
   /// It has no name for ALL.
   record Deallocate(Optional<String> name) implements Request {}
 
-  record Declare(String name, boolean isHeld, Data query) implements Request {}
+  /// @param scrolls empty if it has neither SCROLL nor NO SCROLL
+  record Declare(String name, Optional<Boolean> scrolls, boolean isHeld, Data query)
+      implements Request {}
 
   /// FETCH or MOVE.
-  record Fetch(String cursor, long count, boolean isMove) implements Request {}
+  ///
+  /// @param count negative to go backward, or for ABSOLUTE to count from the end
+  record Fetch(String cursor, Way way, long count, boolean isMove) implements Request {
+    /// Whether it returns each row on its way, or only the one at which it arrives.
+    enum Way {
+      EACH,
+      RELATIVE,
+      ABSOLUTE
+    }
+  }
 
   /// It has no name for ALL.
   record Close(Optional<String> cursor) implements Request {}

@@ -1,6 +1,7 @@
 package meridian.sql.engine.session;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
 import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
@@ -176,10 +178,10 @@ final class RequestParser {
 
   private Request declare() {
     String name = name();
+    var options = new HashSet<String>();
     while (!in.take("CURSOR")) {
-      in.refuse("SCROLL", "read the cursor forward");
       in.refuse("BINARY", "ask for binary values in the protocol");
-      in.expectAny("NO SCROLL", "INSENSITIVE", "ASENSITIVE");
+      options.add(in.expectAny("SCROLL", "NO SCROLL", "INSENSITIVE", "ASENSITIVE"));
     }
     boolean isHeld = in.takeAny("WITH HOLD", "WITHOUT HOLD").equals("WITH HOLD");
     in.expect("FOR");
@@ -188,26 +190,54 @@ final class RequestParser {
     if (!(query.parsed().statement() instanceof Statement.Read)) {
       throw SqlState.SYNTAX_ERROR.error("syntax error: a cursor needs a query").at(at);
     }
-    return new Request.Declare(name, isHeld, query);
+    if (options.containsAll(List.of("SCROLL", "NO SCROLL"))
+        || options.containsAll(List.of("INSENSITIVE", "ASENSITIVE"))) {
+      throw new SqlError("42P11", "the cursor has conflicting options");
+    }
+    if (options.contains("INSENSITIVE")
+        && ((Statement.Read) query.parsed().statement()).query() instanceof Query.Ordered ordered
+        && !ordered.lock().isEmpty()) {
+      throw new SqlError("42P11", "an INSENSITIVE cursor cannot lock rows");
+    }
+    Optional<Boolean> scrolls =
+        options.stream().filter(one -> one.endsWith("SCROLL")).findAny().map("SCROLL"::equals);
+    return new Request.Declare(name, scrolls, isHeld, query);
   }
 
   private Request fetch(boolean isMove) {
     String direction =
         in.takeAny("NEXT", "FORWARD", "PRIOR", "FIRST", "LAST", "ABSOLUTE", "RELATIVE", "BACKWARD");
-    long count = in.take("ALL") ? Long.MAX_VALUE : in.is("-") ? -1 : 1;
-    if (in.is(Token.Category.NUMBER)) {
-      count =
-          Optional.of(in.next().value())
-              .filter(text -> text.matches("\\d{1,18}"))
-              .map(Long::valueOf)
-              .orElse(-1L);
-    }
-    require(
-        count >= 0 && List.of("", "NEXT", "FORWARD").contains(direction),
-        "this movement of a cursor",
-        "move it forward");
+    long count =
+        switch (direction) {
+          case "NEXT", "FIRST" -> 1;
+          case "PRIOR", "LAST" -> -1;
+          case "ABSOLUTE", "RELATIVE" -> signedCount();
+          case "BACKWARD" -> -rowCount();
+          default -> rowCount();
+        };
+    Request.Fetch.Way way =
+        switch (direction) {
+          case "FIRST", "LAST", "ABSOLUTE" -> Request.Fetch.Way.ABSOLUTE;
+          case "RELATIVE" -> Request.Fetch.Way.RELATIVE;
+          default -> Request.Fetch.Way.EACH;
+        };
     in.takeAny("FROM", "IN");
-    return new Request.Fetch(name(), count, isMove);
+    return new Request.Fetch(name(), way, count, isMove);
+  }
+
+  private long rowCount() {
+    if (in.take("ALL")) {
+      return Long.MAX_VALUE;
+    }
+    return in.is(Token.Category.NUMBER) || in.is("-") || in.is("+") ? signedCount() : 1;
+  }
+
+  private long signedCount() {
+    int sign = in.takeAny("-", "+").equals("-") ? -1 : 1;
+    if (!in.is(Token.Category.NUMBER) || !in.peek().value().matches("\\d{1,18}")) {
+      throw in.expected("a number of rows");
+    }
+    return sign * Long.parseLong(in.next().value());
   }
 
   private Request block() {

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import meridian.client.Transaction;
+import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition;
@@ -42,6 +43,9 @@ sealed class Running extends Planning implements Definer.Step, Series.Host permi
   private final Storage storage;
   private final Optional<Transaction> writer;
   private final Portal portal;
+
+  /// Present if the run is that of DECLARE.
+  Optional<CursorRows> cursor = Optional.empty();
 
   Running(
       Environment environment,
@@ -167,6 +171,16 @@ sealed class Running extends Planning implements Definer.Step, Series.Host permi
       undo.run();
       dropNotices.run();
     }
+  }
+
+  @Override
+  public void observeLock(Supplier<List<Key>> rows) {
+    cursor.ifPresent(own -> own.addLocked(rows.get()));
+  }
+
+  @Override
+  public void observeChange(Supplier<Key> row) {
+    environment.cursors.observeChange(row);
   }
 
   @Override

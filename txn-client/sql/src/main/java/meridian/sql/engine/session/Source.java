@@ -5,6 +5,7 @@ import java.util.List;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementBody;
 import meridian.sql.syntax.Token;
 
 /// The text of one statement in a script.
@@ -22,10 +23,12 @@ public record Source(String text, int charactersBefore, int tokens) {
     Lexer lexer = Lexer.verbatim(script);
     int start = 0;
     int characters = 0;
+    var body = new StatementBody();
     for (int all = 0, own = 0; all <= TOKENS_MAX; all++) {
       Token token = lexer.next();
       boolean isLast = token.category() == Token.Category.END;
-      if (!isLast && !token.is(";")) {
+      if (!isLast && (!token.is(";") || body.isOpen())) {
+        body.add(token);
         own++;
         continue;
       }
@@ -39,6 +42,7 @@ public record Source(String text, int charactersBefore, int tokens) {
       characters += script.codePointCount(start, end);
       start = end;
       own = 0;
+      body = new StatementBody();
     }
     throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
         "the statement has more than %d tokens: split it, or use COPY", TOKENS_MAX);
@@ -53,6 +57,9 @@ public record Source(String text, int charactersBefore, int tokens) {
     try {
       all = Lexer.tokens(text);
     } catch (SqlError invalid) {
+      if (text.matches("(?is).*\\bU&'.*")) {
+        throw unicodeEscapes();
+      }
       throw text.contains("\\'") ? escapedQuote() : invalid;
     }
     boolean hasBody = all.getFirst().is("DO");
@@ -60,8 +67,7 @@ public record Source(String text, int charactersBefore, int tokens) {
       hasBody |= token.is("FUNCTION");
       if (token.category() == Token.Category.STRING
           && text.regionMatches(true, token.start(), "U&", 0, 2)) {
-        throw SqlError.unsupported(
-            "a string with Unicode escapes", "set standard_conforming_strings to on");
+        throw unicodeEscapes();
       }
       if (token.category() != Token.Category.STRING || !token.value().contains("\\")) {
         continue;
@@ -80,6 +86,11 @@ public record Source(String text, int charactersBefore, int tokens) {
       }
     }
     return out.append(text, copied, text.length()).toString();
+  }
+
+  private static SqlError unicodeEscapes() {
+    return SqlError.unsupported(
+        "a string with Unicode escapes", "set standard_conforming_strings to on");
   }
 
   private static SqlError escapedQuote() {

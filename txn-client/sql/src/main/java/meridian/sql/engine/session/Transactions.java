@@ -32,7 +32,7 @@ final class Transactions {
   private static final Duration SMALL_QUERY_TIME_MAX = Duration.ofSeconds(2);
 
   final Cursors cursors;
-  final DisabledKeys disabledKeys = new DisabledKeys();
+
   private final Environment environment;
   private final Autocommit autocommit;
   private Optional<Block> block = Optional.empty();
@@ -86,7 +86,7 @@ final class Transactions {
 
   void beginImplicit() {
     if (block.isEmpty()) {
-      block = Optional.of(new Block(environment, disabledKeys, history));
+      block = Optional.of(new Block(environment, history));
       isUsed = false;
     }
   }

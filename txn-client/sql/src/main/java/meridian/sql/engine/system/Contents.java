@@ -179,12 +179,11 @@ final class Contents {
   }
 
   Row arrayType(Row element) {
-    return type(
-            element.number("typarray"),
-            element.number("typnamespace"),
-            "_" + element.text("typname"),
-            "A",
-            "array")
+    return arrayType(element, "_" + element.text("typname"));
+  }
+
+  Row arrayType(Row element, String name) {
+    return type(element.number("typarray"), element.number("typnamespace"), name, "A", "array")
         .set("typelem", element.oid())
         .set("typcollation", element.get("typcollation"))
         .set("typalign", element.text("typalign").equals("d") ? "d" : "i");

@@ -116,7 +116,20 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
   }
 
   void arrayType(Row element) {
-    rows.dependency(rows.arrayType(element), "i", "pg_type", element.oid());
+    String name = "_" + element.text("typname");
+    while (isTypeName(element.number("typnamespace"), name)) {
+      name = "_" + name;
+    }
+    rows.dependency(rows.arrayType(element, name), "i", "pg_type", element.oid());
+  }
+
+  /// Whether a type of the user has a name, or an array type that is listed already.
+  private boolean isTypeName(int namespace, String name) {
+    String schema = rows.only("pg_namespace", "oid", namespace).text("nspname");
+    return catalog.names().type(List.of(schema, name)).isPresent()
+        || (name.startsWith("__")
+            && rows.with("pg_type", "typname", name).stream()
+                .anyMatch(row -> row.number("typnamespace") == namespace));
   }
 
   private void tablespace(Definition.Tablespace tablespace) {

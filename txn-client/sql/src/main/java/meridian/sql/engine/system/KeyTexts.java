@@ -107,7 +107,7 @@ public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
         .orElse(datum.infinity() == 0 ? "NULL" : datum.infinity() < 0 ? "MINVALUE" : "MAXVALUE");
   }
 
-  static String method(IndexDefinition index) {
+  public static String method(IndexDefinition index) {
     return index.shown().method().isEmpty() ? "btree" : index.shown().method();
   }
 

@@ -80,13 +80,12 @@ public record ObjectTexts(BoundCatalog catalog) {
     }
   }
 
-  /// A sequence's type is not stored, but its bounds show it.
   public static Type<?> typeOf(Definition.Sequence sequence) {
-    long bound = sequence.last() < 0 ? ~sequence.last() : sequence.last();
-    boolean isWidest = Math.max(sequence.most(), ~sequence.least()) == bound;
-    return isWidest && bound == Short.MAX_VALUE
-        ? IntegerType.INT2
-        : isWidest && bound == Integer.MAX_VALUE ? IntegerType.INT4 : IntegerType.INT8;
+    return switch (sequence.bits()) {
+      case Short.SIZE -> IntegerType.INT2;
+      case Integer.SIZE -> IntegerType.INT4;
+      default -> IntegerType.INT8;
+    };
   }
 
   /// Returns the default of a serial column.

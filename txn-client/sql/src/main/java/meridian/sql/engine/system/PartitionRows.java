@@ -3,6 +3,7 @@ package meridian.sql.engine.system;
 import java.util.List;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.PartitionTree;
 import meridian.sql.catalog.Partitioning;
@@ -100,7 +101,7 @@ record PartitionRows(DefinitionRows definitions) {
                   constraint(table, constraint)
                       .set("conislocal", false)
                       .set("coninhcount", 1)
-                      .set("connoinherit", false)
+                      .set("connoinherit", isAttachedKey(table, constraint))
                       .set(
                           "conparentid",
                           original instanceof ConstraintDefinition.Check
@@ -116,6 +117,12 @@ record PartitionRows(DefinitionRows definitions) {
                       .only("pg_trigger", "oid", Oids.of(trigger))
                       .set("tgparentid", Oids.of(original)));
     }
+  }
+
+  private static boolean isAttachedKey(TableDefinition table, ConstraintDefinition constraint) {
+    return constraint instanceof ConstraintDefinition.Unique key
+        && table.index(key.index()).orElseThrow().declared().status()
+            == IndexDeclaration.Status.ATTACHED_TO_KEY;
   }
 
   private Row link(int partition, int parent) {

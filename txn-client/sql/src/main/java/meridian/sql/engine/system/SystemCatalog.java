@@ -126,7 +126,9 @@ public final class SystemCatalog implements Catalog {
                 one ->
                     (present.contains(one.name()) ? Token.quoted(one.name()) : "NULL")
                         + "::"
-                        + Token.quoted(one.type().name()))
+                        + (one.modifier() == Type.NO_MODIFIER
+                            ? Token.quoted(one.type().name())
+                            : one.type().sqlName(one.modifier())))
             .collect(Collectors.joining(", ", "SELECT ", " FROM (" + text + ") present")));
   }
 
@@ -245,5 +247,12 @@ public final class SystemCatalog implements Catalog {
   /// Whether `pg_catalog` has a table or a view.
   public static boolean isSystemRelation(String name) {
     return SystemRelation.find(SystemRelation.PG_CATALOG, name).isPresent();
+  }
+
+  /// Whether a name has the form of those of the indexes that PostgreSQL has on its catalogs.
+  public static boolean isSystemIndex(String name) {
+    return name.startsWith("pg_")
+        && name.endsWith("_index")
+        && SystemRelation.all().stream().anyMatch(one -> name.startsWith(one.name() + "_"));
   }
 }

@@ -32,6 +32,9 @@ record SystemRelation(
   /// PostgreSQL numbers its views from here on. Some of them are tables here.
   private static final int FIRST_VIEW_OID = 12_000;
 
+  /// The domain `yes_or_no` of `information_schema` is a `varchar(3)`.
+  private static final int YES_OR_NO_MODIFIER = 7;
+
   private static final Map<String, SystemRelation> ALL = read();
 
   private static Map<String, SystemRelation> read() {
@@ -53,8 +56,9 @@ record SystemRelation(
     var defaults = new ArrayList<@Nullable Object>();
     for (String column : words.subList(2, words.size())) {
       String[] parts = column.split("[:=]", 3);
-      Type<?> type = PostgresCatalog.type(parts[1]).orElseThrow();
-      fields.add(new Field(parts[0], type));
+      boolean isYesOrNo = parts[1].equals("yes_or_no");
+      Type<?> type = PostgresCatalog.type(isYesOrNo ? "varchar" : parts[1]).orElseThrow();
+      fields.add(new Field(parts[0], type, isYesOrNo ? YES_OR_NO_MODIFIER : Type.NO_MODIFIER));
       defaults.add(parts.length > 2 ? Row.convert(parts[2], type) : null);
     }
     String[] name = words.getFirst().split("\\.", 2);

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -36,6 +37,9 @@ public final class DeferredChecks {
   private int pendingMax = PENDING_MIN;
 
   private LongPredicate isSuspended = _ -> false;
+
+  /// The tables that have changed while they were suspended.
+  private final Set<Long> unchecked = new HashSet<>();
 
   /// Names the tables whose changes neither cascade nor are checked before the commit, as after
   /// DISABLE TRIGGER ALL.
@@ -79,6 +83,9 @@ public final class DeferredChecks {
   /// Defers a doubt. It must be called when an immediate one would be checked.
   public void add(ForeignKey.Doubt doubt, StorageContext context) {
     pending.add(doubt);
+    if (isSuspended(doubt)) {
+      unchecked.add(doubt.changedTable());
+    }
     if (pending.size() > pendingMax) {
       dropPassing(context);
     }
@@ -116,9 +123,22 @@ public final class DeferredChecks {
         violated.stream()
             .collect(Collectors.partitioningBy(doubt -> isFinal || !defers(doubt.constraint())));
     KeyDoubt.checkAll(Objects.requireNonNull(byDue.get(true)), context);
+    refuseOrphans(due, context);
     ForeignKey.checkAll(due, context.storage(), context);
     pending = later;
     violated = new ArrayList<>(Objects.requireNonNull(byDue.get(false)));
+  }
+
+  /// PostgreSQL would keep such rows, but plans and schema changes rely on every foreign key.
+  private void refuseOrphans(List<ForeignKey.Doubt> due, StorageContext context) {
+    List<ForeignKey.Doubt> suspended =
+        due.stream().filter(doubt -> unchecked.contains(doubt.changedTable())).toList();
+    List<ForeignKey.Doubt> orphans = ForeignKey.violated(suspended, context.storage(), context);
+    if (!orphans.isEmpty()) {
+      throw SqlError.unsupported(
+          "violating foreign key " + orphans.getFirst().key().name() + " after DISABLE TRIGGER ALL",
+          "give each row its parent within the same transaction, or drop the key");
+    }
   }
 
   /// Whether changes of a table have checks that wait for the commit.

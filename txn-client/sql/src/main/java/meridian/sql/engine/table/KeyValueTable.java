@@ -357,6 +357,10 @@ public final class KeyValueTable implements ChangeableTable {
         : rowKey(format.suffixOf(version));
   }
 
+  public Key lockKey(StoredRow row) {
+    return rowKey(row.suffix());
+  }
+
   /// Returns the row for a value of the column [#VERSION].
   public StoredRow row(byte[] version) {
     if (isPartitioned()) {

@@ -1,5 +1,8 @@
 package meridian.sql.engine.table;
 
+import java.util.List;
+import java.util.function.Supplier;
+import meridian.model.Key;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.types.Context;
 import meridian.sql.stats.TableStatistics;
@@ -16,6 +19,12 @@ public interface StorageContext extends Context {
 
   /// Reports new rows, which may outdate the statistics.
   default void countInserts(TableDefinition table, long rows) {}
+
+  /// Reports the rows that FOR UPDATE has locked for one row of its result.
+  default void observeLock(Supplier<List<Key>> rows) {}
+
+  /// Reports a row that has been updated or deleted.
+  default void observeChange(Supplier<Key> row) {}
 
   /// The statement's access to its transaction.
   Storage storage();

@@ -51,4 +51,12 @@ public record Command(Main main, SequencedMap<Column, Change> changes) {
         List.copyOf(changes.values()),
         main instanceof Write write ? List.of(write.change()) : List.of());
   }
+
+  /// Returns the columns of its result, unless it is a change without RETURNING.
+  public Optional<List<Field>> result() {
+    return switch (main) {
+      case Query query -> Optional.of(query.fields());
+      case Write write -> write.change().returning().map(Change.Returning::fields);
+    };
+  }
 }

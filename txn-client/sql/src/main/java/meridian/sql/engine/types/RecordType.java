@@ -18,24 +18,38 @@ public final class RecordType extends Type<RecordValue> {
   private static final Identity ANONYMOUS =
       new Identity(2249, 2287, "record", "record", Category.PSEUDO, false);
 
-  public static final RecordType RECORD = new RecordType(ANONYMOUS, Optional.empty());
+  public static final RecordType RECORD = new RecordType(ANONYMOUS, Optional.empty(), List.of());
 
   private final Optional<List<Field>> fields;
 
-  private RecordType(Identity identity, Optional<List<Field>> fields) {
+  /// For the rows of a partition, the oids of the row types of the tables above it.
+  private final List<Integer> ancestors;
+
+  private RecordType(Identity identity, Optional<List<Field>> fields, List<Integer> ancestors) {
     super(identity);
+    this.ancestors = ancestors;
     this.fields = fields;
   }
 
   /// Returns the type `record` for an expression whose fields are known. It equals [#RECORD].
   public static RecordType of(List<Field> fields) {
-    return new RecordType(ANONYMOUS, Optional.of(List.copyOf(fields)));
+    return new RecordType(ANONYMOUS, Optional.of(List.copyOf(fields)), List.of());
   }
 
   public static RecordType named(int oid, int arrayOid, String name, List<Field> fields) {
+    return named(oid, arrayOid, name, fields, List.of());
+  }
+
+  public static RecordType named(
+      int oid, int arrayOid, String name, List<Field> fields, List<Integer> ancestors) {
     return new RecordType(
         new Identity(oid, arrayOid, name, name, Category.COMPOSITE, false),
-        Optional.of(List.copyOf(fields)));
+        Optional.of(List.copyOf(fields)),
+        ancestors);
+  }
+
+  public boolean descendsFrom(Type<?> other) {
+    return ancestors.contains(other.oid());
   }
 
   /// The fields, if they are known before a value is.

@@ -52,14 +52,17 @@ final class Downgrade {
     this.defaults = new PlainDefaults(this.changed, stored);
   }
 
-  /// Format 4 has no room for the numbers of dropped columns or for the count of renamed labels. No
-  /// stored row depends on them.
+  /// Format 4 has no room for the numbers of dropped columns, the count of renamed labels or the
+  /// type of a sequence. No stored row depends on them.
   private static Catalog withoutHistory(Catalog catalog) {
     Catalog plain = catalog.mapTables(table -> table.withDroppedColumns(List.of()));
     for (Definition.EnumType type : catalog.all(Definition.EnumType.class)) {
       plain =
           plain.with(
               new Definition.EnumType(type.number(), type.name(), type.labels(), type.orders(), 0));
+    }
+    for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
+      plain = plain.with(sequence.withImpliedType());
     }
     return plain;
   }

@@ -59,3 +59,11 @@ SELECT upper(c) FROM small
 CREATE TABLE stranger (c text)
 ALTER TABLE parted ATTACH PARTITION stranger DEFAULT
 CREATE TABLE twice (c text COLLATE "C" COLLATE "POSIX")
+CREATE TABLE mixed (c text COLLATE "C", p text COLLATE "POSIX")
+INSERT INTO mixed VALUES ('a', 'b')
+SELECT c COLLATE "C" < p COLLATE "POSIX" FROM mixed
+SELECT c COLLATE "default" IN ('a', p COLLATE "POSIX") FROM mixed
+SELECT coalesce(c COLLATE "C", p COLLATE "POSIX") FROM mixed
+SELECT replace(c COLLATE "C", 'x', p COLLATE "POSIX") FROM mixed
+SELECT c < p COLLATE "C", c COLLATE "POSIX" || p, ROW(c, p) FROM mixed
+WITH RECURSIVE r (x) AS (SELECT 'a'::text UNION ALL SELECT c FROM mixed, r WHERE false) TABLE r

@@ -64,3 +64,18 @@ ALTER TABLE jc ADD k int
 SELECT relname, pg_get_viewdef(oid), pg_get_viewdef(oid, true) FROM pg_class WHERE relname ~ '^j[0-9]$'
 CREATE FUNCTION padded(a int, OUT r int, b int DEFAULT 1, c text DEFAULT 'x', d date DEFAULT NULL) LANGUAGE sql AS 'SELECT a'
 SELECT parameter_name, parameter_default FROM information_schema.parameters WHERE specific_name LIKE 'padded%'
+CREATE TABLE locked (id int PRIMARY KEY, name text)
+CREATE VIEW rare_1 AS SELECT a.id FROM locked a JOIN locked b USING (id), generate_series(1, 2) FOR NO KEY UPDATE SKIP LOCKED
+CREATE VIEW rare_2 AS SELECT locked.id FROM locked, (SELECT * FROM locked) q ORDER BY 1 LIMIT 2 FOR SHARE OF q FOR UPDATE OF locked, q
+CREATE VIEW rare_3 (a, column2) AS VALUES (1, 'x'), (2, 'y')
+CREATE VIEW rare_4 AS VALUES (1, 'x'), (2, 'y') ORDER BY 2 DESC, column1
+CREATE VIEW rare_5 (a) AS VALUES (1, 'x'), (2, 'y') ORDER BY 1 LIMIT 1
+CREATE VIEW rare_6 AS SELECT tableoid, l.tableoid::regclass AS name FROM locked l
+SELECT pg_get_viewdef('rare_1'), pg_get_viewdef('rare_1', true)
+SELECT pg_get_viewdef('rare_2'), pg_get_viewdef('rare_2', true)
+SELECT pg_get_viewdef('rare_3'), pg_get_viewdef('rare_3', true)
+SELECT pg_get_viewdef('rare_4'), pg_get_viewdef('rare_4', true)
+SELECT pg_get_viewdef('rare_5'), pg_get_viewdef('rare_5', true)
+SELECT pg_get_viewdef('rare_6'), pg_get_viewdef('rare_6', true)
+CREATE INDEX locked_1 ON locked ((name COLLATE "POSIX"), ((name || 'x') COLLATE pg_catalog."C") DESC)
+SELECT pg_get_indexdef('locked_1'::regclass)

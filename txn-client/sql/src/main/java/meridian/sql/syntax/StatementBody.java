@@ -1,12 +1,11 @@
-package meridian.shell.sql;
+package meridian.sql.syntax;
 
 import java.util.Set;
-import meridian.sql.syntax.Token;
 
 /// Follows the tokens of a statement that contains other statements: an SQLite trigger, a routine
 /// with BEGIN ATOMIC, or a rule. These are unsupported, but their inner statements must not run
 /// separately.
-final class StatementBody {
+public final class StatementBody {
   private static final Set<String> PREFIXES = Token.words("CREATE OR REPLACE TEMP TEMPORARY");
 
   /// The word for the kind of object that the statement creates, or else its first word.
@@ -16,7 +15,7 @@ final class StatementBody {
   private boolean isInBlock;
   private int parentheses;
 
-  void add(Token token) {
+  public void add(Token token) {
     if (PREFIXES.contains(kind)) {
       kind = token.key();
     }
@@ -34,7 +33,7 @@ final class StatementBody {
   }
 
   /// Whether a semicolon would end an inner statement.
-  boolean isOpen() {
+  public boolean isOpen() {
     return isInBlock || parentheses > 0;
   }
 }
