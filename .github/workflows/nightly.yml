@@ -39,7 +39,7 @@ jobs:
         env:
           MACHINE: "yes"
           # Its histories belong to other projects, and are not in this repository.
-          CI_MAY_SKIP: CorpusTest
+          CI_MAY_SKIP: CorpusTest|RegressionJudgeTest
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

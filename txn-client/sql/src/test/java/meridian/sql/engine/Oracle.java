@@ -32,7 +32,11 @@ final class Oracle implements AutoCloseable {
   private Optional<Oracle> later = Optional.empty();
 
   Oracle() throws IOException, SQLException {
-    this(Postgres.programs().filter(path -> !path.toString().matches(".*/1[6-9]/bin")), 15);
+    this(programsOf15(), 15);
+  }
+
+  static Optional<Path> programsOf15() {
+    return Postgres.programs().filter(path -> !path.toString().matches(".*/1[6-9]/bin"));
   }
 
   static Oracle ofRelease18() throws IOException, SQLException {

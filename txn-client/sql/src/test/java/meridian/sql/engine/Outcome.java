@@ -1,5 +1,6 @@
 package meridian.sql.engine;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -86,6 +87,11 @@ record Outcome(String header, List<String> rows, String message) {
 
   static Outcome ofCount(long rows) {
     return new Outcome("count " + rows, List.of(), "");
+  }
+
+  /// Adds the output of `COPY TO` as rows.
+  Outcome withCopied(byte[] data) {
+    return new Outcome(header, new String(data, StandardCharsets.UTF_8).lines().toList(), message);
   }
 
   static Outcome ofParameters(String types) {

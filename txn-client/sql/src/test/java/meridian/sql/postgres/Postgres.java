@@ -56,6 +56,11 @@ public final class Postgres implements AutoCloseable {
   }
 
   public Postgres(Path programs) throws IOException {
+    this(programs, "scram-sha-256");
+  }
+
+  /// @param authentication a method of `pg_hba.conf`
+  public Postgres(Path programs, String authentication) throws IOException {
     this.programs = programs;
     port = FreePorts.takeOne();
     Files.writeString(home.resolve("password"), password);
@@ -73,7 +78,7 @@ public final class Postgres implements AutoCloseable {
           "-U",
           "test",
           "--pwfile=password",
-          "--auth=scram-sha-256",
+          "--auth=" + authentication,
           "--no-sync",
           "--locale=C",
           "--lc-ctype=C.UTF-8",
