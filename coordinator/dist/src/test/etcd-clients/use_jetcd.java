@@ -44,7 +44,10 @@ void main(String[] urls) throws Exception {
     var locks = client.getLockClient();
     locks.lock(bytes("lock"), lease).get();
     var waiting = locks.lock(bytes("lock"), rival);
-    Thread.sleep(1_000);
+    var contenders = GetOption.builder().isPrefix(true).withCountOnly(true).build();
+    while (kv.get(bytes("lock/"), contenders).get().getCount() < 2) {
+      Thread.onSpinWait(); // until the rival has joined the queue
+    }
     IO.println("rival waits " + !waiting.isDone());
     leases.revoke(lease).get();
     locks.unlock(waiting.get().getKey()).get();

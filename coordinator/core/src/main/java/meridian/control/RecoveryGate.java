@@ -165,9 +165,12 @@ public final class RecoveryGate implements RequestAuthorizer {
     return history(map.get()).clientEpoch(cluster, epoch.get(), reportedRebuilds.getAsInt());
   }
 
+  /// The reaper needs the epoch like any client, to give revisions to the ends of etcd's leases.
   @Override
   public long epochId(NodeId client) {
-    return isInternal(client) ? 0 : history(map.get()).epochId(reportedRebuilds.getAsInt());
+    return client.equals(NodeId.DIRECTORY_CLIENT)
+        ? 0
+        : history(map.get()).epochId(reportedRebuilds.getAsInt());
   }
 
   @Override

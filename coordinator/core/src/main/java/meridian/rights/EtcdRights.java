@@ -8,9 +8,11 @@ import meridian.model.EtcdSpace;
 import meridian.model.EtcdValue;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LaneBlocks;
 import meridian.model.Timestamp;
 import meridian.model.Write;
 import meridian.program.Footprint;
+import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Commit;
 import meridian.txn.ClientMessage.EtcdRequest;
 
@@ -20,6 +22,7 @@ final class EtcdRights {
   private static final KeyRange SPACE = KeyRange.prefix(EtcdSpace.ROOT);
   private static final KeyRange KEYS = KeyRange.prefix(EtcdSpace.KEYS);
   private static final KeyRange LANES = KeyRange.prefix(EtcdSpace.LANES);
+  private static final KeyRange MEMBERS = KeyRange.prefix(EtcdSpace.MEMBERS);
   private static final KeyRange ATTACHED = KeyRange.prefix(EtcdLeaseRows.ATTACHED);
 
   /// Far more than a claim reaches, even with wrong clocks.
@@ -43,7 +46,9 @@ final class EtcdRights {
     }
     return switch (right) {
       case READ ->
-          user.usesEtcd(keys.overlaps(KeyRange.prefix(EtcdSpace.LEASES)) ? Right.WRITE : right);
+          (user.isGateway() && MEMBERS.covers(keys))
+              || user.usesEtcd(
+                  keys.overlaps(KeyRange.prefix(EtcdSpace.LEASES)) ? Right.WRITE : right);
       case WRITE -> keys.isPoint() && mayWriteRow(user, keys.start());
       case ADMIN -> false;
     };
@@ -53,18 +58,50 @@ final class EtcdRights {
     if (row.equals(EtcdSpace.MARK)) {
       return user.usesEtcd(Right.READ);
     }
-    boolean isLane = LANES.contains(row) && row.size() == EtcdSpace.LANES.size() + 1;
-    return (isLane || row.equals(EtcdSpace.COMPACTION) || row.equals(EtcdSpace.EPOCH))
+    return (LaneBlocks.isRow(row)
+            || row.equals(EtcdSpace.COMPACTION)
+            || row.equals(EtcdSpace.EPOCH))
         && user.usesEtcd(Right.WRITE);
   }
 
   static Optional<String> complaint(User user, EtcdRequest request) {
-    Right needed = request.action() == EtcdRequest.Action.ANNOUNCE ? Right.READ : Right.WRITE;
-    return user.usesEtcd(needed)
+    boolean isUpkeep = request.action() == EtcdRequest.Action.ANNOUNCE || request.hasTicket();
+    Right needed = isUpkeep ? Right.READ : Right.WRITE;
+    return user.usesEtcd(needed) || (isUpkeep && user.isGateway())
         ? Optional.empty()
         : Optional.of(
             "user %s may not %s any of etcd's keys: an administrator can allow it"
                 .formatted(user.name(), needed.label()));
+  }
+
+  /// Refuses all writes and locks in the space. No coordinator can tell whether a commit owns its
+  /// lane, lies above the mark, or may use its lease, so it trusts only gateways with that.
+  static Optional<String> complaintWithoutGateway(User user, ClientMessage.Request request) {
+    return writesSpace(request) && !user.may(Right.WRITE, SPACE)
+        ? reserved(user, EtcdSpace.ROOT)
+        : Optional.empty();
+  }
+
+  private static boolean writesSpace(ClientMessage.Request request) {
+    return switch (request) {
+      case Commit m ->
+          Write.anyIn(m.writes(), SPACE) && m.writes().stream().anyMatch(EtcdRights::isInSpace);
+      case ClientMessage.ToStage m -> m.asCommit().filter(EtcdRights::writesSpace).isPresent();
+      case ClientMessage.Read m -> m.claim().filter(claim -> anyInSpace(claim.keys())).isPresent();
+      case ClientMessage.KeepTurns m ->
+          anyInSpace(m.renewal().held()) || anyInSpace(m.renewal().others());
+      case ClientMessage.Request other -> other instanceof EtcdRequest;
+    };
+  }
+
+  /// A receipt's span may include keys that its stage has never written, and its blocks are
+  /// checked.
+  private static boolean isInSpace(Write write) {
+    return !(write instanceof Write.Staged) && write.keys().overlaps(SPACE);
+  }
+
+  private static boolean anyInSpace(List<Key> keys) {
+    return keys.stream().anyMatch(SPACE::contains);
   }
 
   /// Refuses writes that no gateway would send.

@@ -35,6 +35,15 @@ public final class RightsChecker {
 
   private RightsChecker() {}
 
+  /// Like [#refusal(User, ClientMessage.Request)], for a client that may be known to be no gateway.
+  public static Optional<Complaint> refusal(
+      User user, ClientMessage.Request request, boolean mayBeGateway) {
+    Optional<Complaint> refusal = refusal(user, request);
+    return refusal.isPresent() || mayBeGateway
+        ? refusal
+        : EtcdRights.complaintWithoutGateway(user, request).flatMap(RightsChecker::denied);
+  }
+
   /// Returns the reason for a denial, if any. It reveals nothing beyond the request's own content.
   public static Optional<Complaint> refusal(User user, ClientMessage.Request request) {
     if (user.name().equals(User.UNAUTHENTICATED.name())) {

@@ -31,6 +31,9 @@ public record User(
   /// The identity of an unknown or removed user in a cluster that has users. It has no rights.
   public static final User UNAUTHENTICATED = new User("", "", false, new TreeSet<>());
 
+  /// A gateway on its own behalf. It has no right to any key (rule X38). No user can have its name.
+  public static final User GATEWAY = new User("(gateway)", "", false, new TreeSet<>());
+
   public User {
     roles = roles.stream().distinct().sorted(Comparator.comparing(Role::name)).toList();
     tokens = List.copyOf(tokens);
@@ -39,6 +42,10 @@ public record User(
   /// Creates a user without roles or tokens.
   public User(String name, String password, boolean isAdmin, SortedSet<Grant> grants) {
     this(name, password, isAdmin, Grants.of(grants), List.of(), List.of());
+  }
+
+  public boolean isGateway() {
+    return name.equals(GATEWAY.name);
   }
 
   /// Whether one grant, of this user or of a role, covers all these keys.

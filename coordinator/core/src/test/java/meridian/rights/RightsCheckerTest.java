@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +19,7 @@ import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lane;
+import meridian.model.LaneBlocks;
 import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
@@ -35,6 +35,7 @@ import meridian.model.Write;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.txn.ClientMessage;
+import meridian.txn.ClientMessage.EtcdRequest;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
 import org.junit.jupiter.api.Test;
@@ -100,25 +101,27 @@ class RightsCheckerTest {
   }
 
   private static boolean commits(User user, boolean hasLane, Write write) {
-    var commit =
-        new ClientMessage.Commit(
-            1,
-            TXN,
-            List.of(),
-            List.of(write),
-            EtcdSpace.timestamp(100),
-            1,
-            Isolation.SERIALIZABLE,
-            Timestamp.ZERO,
-            Optional.empty(),
-            Optional.of(Lane.of(0, EtcdSpace.timestamp(10_000))).filter(_ -> hasLane));
-    return RightsChecker.refusal(user, commit).isEmpty();
+    return RightsChecker.refusal(user, commit(hasLane, write)).isEmpty();
+  }
+
+  private static ClientMessage.Commit commit(boolean hasLane, Write write) {
+    return new ClientMessage.Commit(
+        1,
+        TXN,
+        List.of(),
+        List.of(write),
+        EtcdSpace.timestamp(100),
+        1,
+        Isolation.SERIALIZABLE,
+        Timestamp.ZERO,
+        Optional.empty(),
+        Optional.of(Lane.of(0, EtcdSpace.timestamp(10_000))).filter(_ -> hasLane));
   }
 
   @Test
   void aUserOfEtcdsKeysWritesThemOnlyAsAGatewayWould() {
     Key key = EtcdSpace.stored(new byte[] {'a'});
-    Key lane = Key.wrap(Arrays.copyOf(EtcdSpace.LANES.unsafeBytes(), EtcdSpace.LANES.size() + 1));
+    Key lane = LaneBlocks.row(0);
     var user = new User("w", "hash", false, new TreeSet<>(List.of(new Grant(Right.WRITE, key))));
     var importer =
         new User(
@@ -169,6 +172,50 @@ class RightsCheckerTest {
           List.of(false, true),
           List.of(commits(user, true, write), commits(importer, true, write)),
           write::toString);
+    }
+  }
+
+  @Test
+  void onlyAGatewayWritesForAUserOfEtcdsKeys() {
+    Key key = EtcdSpace.stored(new byte[] {'a'});
+    var user = new User("w", "hash", false, new TreeSet<>(List.of(new Grant(Right.WRITE, key))));
+    var importer =
+        new User(
+            "i", "hash", false, new TreeSet<>(List.of(new Grant(Right.WRITE, EtcdSpace.ROOT))));
+    var claim = Value.number(EtcdSpace.timestamp(100).plusMillis(20_000).packed());
+    for (ClientMessage.Request request :
+        List.of(
+            commit(true, new Write.Delete(key)),
+            commit(true, new Write.Put(EtcdLeaseRows.attached(1, key), Value.EMPTY)),
+            commit(false, new Write.Put(EtcdSpace.MARK, Value.EMPTY)),
+            commit(false, new Write.Put(LaneBlocks.row(0), claim)),
+            new ClientMessage.KeepTurns(
+                1, new Turns.Renewal(TXN, 1, List.of(key), List.of(), true, List.of(), List.of())),
+            EtcdRequest.of(EtcdRequest.Action.GRANT, 1))) {
+      assertEquals(
+          List.of(true, false, true),
+          List.of(
+              RightsChecker.refusal(user, request, true).isEmpty(),
+              RightsChecker.refusal(user, request, false).isEmpty(),
+              RightsChecker.refusal(importer, request, false).isEmpty()),
+          request::toString);
+    }
+    assertEquals(Optional.empty(), RightsChecker.refusal(ADA, commit(false, put("cart/1")), false));
+  }
+
+  @Test
+  void aGatewayOfItsOwnOnlyListsItselfAndPassesOnTickets() {
+    List<Key> keys =
+        List.of(EtcdSpace.MEMBERS.next(), EtcdSpace.MARK, EtcdSpace.KEYS, Key.utf8("a"));
+    assertEquals(keys.subList(0, 1), readable(User.GATEWAY, keys));
+    assertEquals(List.of(), writable(User.GATEWAY, keys));
+    for (EtcdRequest.Action action : EtcdRequest.Action.values()) {
+      EtcdRequest plain = EtcdRequest.of(action, 1);
+      boolean announces = action == EtcdRequest.Action.ANNOUNCE;
+      assertEquals(announces, RightsChecker.refusal(User.GATEWAY, plain).isEmpty());
+      assertEquals(
+          announces || action == EtcdRequest.Action.RENEW,
+          RightsChecker.refusal(User.GATEWAY, plain.withData(new byte[1])).isEmpty());
     }
   }
 

@@ -210,6 +210,17 @@ class EtcdImportTest {
   }
 
   @Test
+  @Tag("extended")
+  void anIdleApiServerPreventsACutover() throws Exception {
+    String lease = "/registry/leases/kube-system/apiserver-1";
+    etcd.put(lease, "1");
+    var cutover = start("--cutover");
+    cutover.awaitMatch("(no kube-apiserver writes)");
+    etcd.put(lease, "2");
+    assertExit(2, cutover, "a write of " + lease);
+  }
+
+  @Test
   void aLateDeletionPreventsACutoverUnlessItsLeaseHasEnded() throws Exception {
     long lease = etcd.grant(600);
     etcd.put(List.of("b", "c"), "up", lease);

@@ -23,11 +23,16 @@ public final class EtcdLeaseRows {
 
   public static final KeyRange STATES = KeyRange.prefix(row('f'));
 
+  public static final KeyRange DEADLINES = KeyRange.prefix(row('d'));
+
   /// The index of deadlines, whose rows are [#due] and empty.
   public static final KeyRange DUE = KeyRange.prefix(row('e'));
 
   /// The rows that a renewal reads or writes.
   public static final KeyRange RENEWED = KeyRange.of(CLOCK, row('g'));
+
+  /// The row that holds the [ClusterEpoch#id] in which these rows were last repaired (rule X39).
+  public static final Key REPAIRED = row('b');
 
   /// The prefix of the rows [#attached].
   public static final Key ATTACHED = row('k');
@@ -70,9 +75,14 @@ public final class EtcdLeaseRows {
     return KeyRange.of(row('e', first), row('e', last + 1));
   }
 
-  /// Returns the id in a row of [#STATES] or [#DUE].
+  /// Returns the id in a row of [#STATES], [#DEADLINES] or [#DUE].
   public static long id(Key row) {
     return ByteBuffer.wrap(row.unsafeBytes()).getLong(row.size() - Long.BYTES);
+  }
+
+  /// Returns the id in a row [#attached].
+  public static long attachedLease(Key row) {
+    return ByteBuffer.wrap(row.unsafeBytes()).getLong(ATTACHED.size());
   }
 
   /// The empty row that exists exactly while a key's value names a lease (rule X33).

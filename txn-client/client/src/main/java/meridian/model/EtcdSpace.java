@@ -35,6 +35,10 @@ public final class EtcdSpace {
   /// meanwhile. Each round reads it, so it lies beside the mark.
   public static final Key CLOSED = key("mark/closed");
 
+  /// The refusal while [#CLOSED] exists.
+  public static final String IS_CLOSED =
+      "an import or restore of etcd's keys is unfinished: wait for it, or run it again";
+
   /// The refusal of a cluster whose upgrade is unfinished.
   public static final String NEEDS_UPGRADE =
       "etcd's API needs the newest cluster version: run `meridian admin upgrade finish`";

@@ -73,7 +73,12 @@ public record EtcdValue(
     return isWellFormed(row) && decode(row).version() == 0;
   }
 
-  private static boolean isWellFormed(Value row) {
+  /// Returns the lease that a row names, or 0 if it names none or is malformed.
+  public static long leaseOf(Value row) {
+    return isWellFormed(row) ? decode(row).lease() : 0;
+  }
+
+  public static boolean isWellFormed(Value row) {
     return row.size() >= HEADER_BYTES && row.unsafeBytes()[0] == FORMAT;
   }
 

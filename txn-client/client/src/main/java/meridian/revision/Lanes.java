@@ -5,19 +5,21 @@ import static meridian.txn.AsyncSteps.then;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import meridian.model.AbortReason;
 import meridian.model.EtcdSpace;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.Lane;
+import meridian.model.LaneBlocks;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.Attempt;
@@ -34,11 +36,11 @@ import meridian.txn.TxnEnd;
 /// timestamps between the old value and the new one (rule K22). Clocks only suggest which blocks
 /// are free, so a wrong one cannot give a timestamp to two owners.
 final class Lanes {
-  private static final int BLOCK_LANES = 16;
-  private static final int BLOCKS = Lane.COUNT / BLOCK_LANES;
-
   /// Leaves lanes for other connections.
-  private static final int OWNED_BLOCKS_MAX = BLOCKS / 4;
+  private static final int OWNED_BLOCKS_MAX = LaneBlocks.WIDE / 2;
+
+  /// How many narrow blocks a claim considers.
+  private static final int NARROW_TRIED = 32;
 
   /// How far a claim reaches. The lanes of a crashed gateway are unusable for so long.
   private static final long CLAIM_MILLIS = 20_000;
@@ -181,28 +183,68 @@ final class Lanes {
         Steps.OPTIONS,
         (attempt, chosen) ->
             attempt.rows(
-                attempt.scan(KeyRange.prefix(EtcdSpace.LANES), 0, false),
-                then(chosen, rows -> chosen.accept(ok(writeClaims(attempt, endsIn(rows)))))),
+                attempt.scan(LaneBlocks.WIDE_ROWS, 0, false),
+                then(chosen, wide -> readNarrow(attempt, wide, chosen))),
         this::onClaimed);
   }
 
+  /// Reads only some narrow blocks, since thousands of connections may be renewing the others.
+  private void readNarrow(
+      Attempt attempt, List<Entry> wide, Consumer<CallbackResult<List<Claim>>> chosen) {
+    NavigableMap<Integer, Timestamp> ends = new TreeMap<>();
+    IntStream.range(0, LaneBlocks.WIDE).forEach(block -> ends.put(block, Timestamp.ZERO));
+    wide.forEach(row -> learn(row, ends));
+    Timestamp present = present();
+    if (!waiting.isEmpty() && ends.values().stream().noneMatch(end -> end.isBefore(present))) {
+      new SplittableRandom(attempt.txn().toString().hashCode())
+          .ints(NARROW_TRIED, LaneBlocks.WIDE, LaneBlocks.COUNT)
+          .forEach(block -> ends.put(block, Timestamp.ZERO));
+    }
+    owned.tailMap(LaneBlocks.WIDE).keySet().forEach(block -> ends.put(block, Timestamp.ZERO));
+    List<Key> keys = new ArrayList<>(List.of(EtcdSpace.CLOSED));
+    ends.tailMap(LaneBlocks.WIDE).keySet().forEach(block -> keys.add(LaneBlocks.row(block)));
+    attempt.getAll(
+        keys,
+        then(
+            chosen,
+            rows -> {
+              // An import waits for the claims that precede it, so none may follow (rule K26).
+              if (rows.getFirst().isPresent()) {
+                chosen.accept(Steps.unavailable(EtcdSpace.IS_CLOSED));
+              } else {
+                rows.forEach(row -> row.ifPresent(found -> learn(found, ends)));
+                chosen.accept(ok(writeClaims(attempt, ends)));
+              }
+            }));
+  }
+
+  private static void learn(Entry row, NavigableMap<Integer, Timestamp> ends) {
+    if (LaneBlocks.isRow(row.key())) {
+      ends.put(LaneBlocks.block(row.key()), LaneBlocks.end(row.value()));
+    }
+  }
+
   /// Renews the blocks that are in use, and adds free ones for the waiting commits.
-  private List<Claim> writeClaims(Attempt attempt, Timestamp[] ends) {
+  ///
+  /// @param ends those of the blocks that the attempt has read
+  private List<Claim> writeClaims(Attempt attempt, NavigableMap<Integer, Timestamp> ends) {
     Timestamp present = present();
     Timestamp end = present.plusMillis(CLAIM_MILLIS);
     owned.values().removeIf(block -> block.end.isBefore(present.plusMillis(COMMIT_MILLIS)));
-    int lacking = Math.ceilDiv(waiting.size(), BLOCK_LANES);
-    int wanted = Math.min(lacking, OWNED_BLOCKS_MAX - owned.size());
+    int lacking = waiting.size();
+    int room = OWNED_BLOCKS_MAX - owned.size();
     List<Claim> claims = new ArrayList<>();
-    for (int number = 0; number < BLOCKS; number++) {
+    for (Map.Entry<Integer, Timestamp> row : ends.entrySet()) {
+      int number = row.getKey();
+      Timestamp start = row.getValue();
       Block own = owned.get(number);
-      boolean renews =
-          own != null && own.isUsed && !own.hasLostLane && own.end.equals(ends[number]);
-      boolean adds = own == null && wanted > 0 && ends[number].isBefore(present);
-      if ((renews || adds) && end.isAfter(ends[number])) {
-        wanted -= adds ? 1 : 0;
-        claims.add(new Claim(number, ends[number], end));
-        attempt.put(row(number), Value.number(end.packed()));
+      boolean renews = own != null && own.isUsed && !own.hasLostLane && own.end.equals(start);
+      boolean adds = own == null && lacking > 0 && room > 0 && start.isBefore(present);
+      if ((renews || adds) && end.isAfter(start)) {
+        lacking -= adds ? LaneBlocks.lanes(number).size() : 0;
+        room -= adds ? 1 : 0;
+        claims.add(new Claim(number, start, end));
+        attempt.put(LaneBlocks.row(number), Value.number(end.packed()));
       }
     }
     attempt.requireEpoch(epochId);
@@ -242,8 +284,8 @@ final class Lanes {
       return;
     }
     var block = new Block(claim.end());
-    for (int i = 0; i < BLOCK_LANES; i++) {
-      block.free.add(new Ticket(block, i * BLOCKS + claim.block(), claim.start()));
+    for (int lane : LaneBlocks.lanes(claim.block())) {
+      block.free.add(new Ticket(block, lane, claim.start()));
     }
     owned.put(claim.block(), block);
   }
@@ -255,23 +297,5 @@ final class Lanes {
     return claim instanceof CallbackResult.Failed<?>(var failure)
         ? failure
         : new AttemptAbortedException(AbortReason.of(AbortReason.Kind.OVERLOADED, why));
-  }
-
-  private static Timestamp[] endsIn(List<Entry> rows) {
-    var ends = new Timestamp[BLOCKS];
-    Arrays.fill(ends, Timestamp.ZERO);
-    for (Entry row : rows) {
-      int number = Byte.toUnsignedInt(row.key().unsafeBytes()[row.key().size() - 1]);
-      if (row.key().equals(row(number))) {
-        ends[number] = new Timestamp(Math.max(0, row.value().asNumber().orElse(0)));
-      }
-    }
-    return ends;
-  }
-
-  private static Key row(int block) {
-    byte[] key = Arrays.copyOf(EtcdSpace.LANES.unsafeBytes(), EtcdSpace.LANES.size() + 1);
-    key[key.length - 1] = (byte) block;
-    return Key.wrap(key);
   }
 }

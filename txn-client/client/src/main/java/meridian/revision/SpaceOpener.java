@@ -101,9 +101,7 @@ final class SpaceOpener {
             found -> {
               Rows rows = Rows.of(found);
               if (rows.closed().isPresent()) {
-                whenFailed.accept(
-                    Steps.unavailable(
-                        "an import or restore of etcd's keys is unfinished: wait for it, or run it again"));
+                whenFailed.accept(Steps.unavailable(EtcdSpace.IS_CLOSED));
               } else {
                 next.accept(rows);
               }

@@ -389,7 +389,7 @@ public sealed interface ClientMessage extends Message {
     public enum Action {
       /// Creates a lease for `seconds`, unless it exists.
       GRANT,
-      /// Renews leases.
+      /// Renews leases. If `data` has a name and a ticket, it does so for that ticket's holder.
       RENEW,
       /// Ends a lease with its keys, if it exists.
       REVOKE,
@@ -409,6 +409,10 @@ public sealed interface ClientMessage extends Message {
       return new EtcdRequest(0, action, List.of(subject), 0, Value.EMPTY);
     }
 
+    public boolean hasTicket() {
+      return action == Action.RENEW && data.size() > 0;
+    }
+
     public EtcdRequest withData(byte[] bytes) {
       return new EtcdRequest(id, action, ids, seconds, Value.wrap(bytes));
     }
@@ -420,7 +424,8 @@ public sealed interface ClientMessage extends Message {
 
   /// Answers EtcdRequest.
   ///
-  /// @param revision that of a grant or revocation; 0 if it has changed nothing
+  /// @param revision that of a grant or revocation, or 0 if it has changed nothing; otherwise a
+  ///   published one, or 0 for an announcement while an import or restore has closed the space
   /// @param seconds the time to live of each renewed lease; 0 for one that has ended
   /// @param keys stored keys; none after the last
   record EtcdReply(long id, long revision, List<Long> seconds, List<Key> keys) implements Reply {

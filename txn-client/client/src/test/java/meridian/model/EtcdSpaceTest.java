@@ -7,9 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class EtcdSpaceTest {
+  @Test
+  void eachLaneIsInOneBlock() {
+    assertEquals(
+        IntStream.range(0, Lane.COUNT).boxed().toList(),
+        IntStream.range(0, LaneBlocks.COUNT)
+            .mapToObj(block -> LaneBlocks.lanes(LaneBlocks.block(LaneBlocks.row(block))))
+            .flatMap(List::stream)
+            .sorted()
+            .toList());
+  }
+
   private static final Timestamp NOW = at("2027-01-09T12:00:00Z");
 
   private static Timestamp at(String time) {

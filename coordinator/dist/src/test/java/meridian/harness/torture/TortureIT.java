@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `meridian torture` as a user runs it.
 @Timeout(180)
@@ -150,6 +152,24 @@ class TortureIT {
             "--workload=etcd");
     assertHold(said, "etcd");
     assertGatewayWasKilled();
+  }
+
+  /// Together, these runs have every nemesis.
+  @ParameterizedTest
+  @Tag("extended")
+  @ValueSource(
+      strings = {"pause,split,merge,join,replace-disk", "kill,kill-all,partition,clock", "damage"})
+  void theEtcdApiKeepsItsPromisesUnderEachNemesis(String nemeses) throws Exception {
+    String said =
+        torture(
+            0,
+            "--gateways",
+            "--workload=etcd",
+            "--seconds=25",
+            "--clients=2",
+            "--rate=20",
+            "--nemesis=" + nemeses);
+    assertHold(said, "etcd");
   }
 
   private static void assertHold(String said, String... workloads) {

@@ -71,6 +71,11 @@ public final class CallerConnectionPool implements AutoCloseable {
     this.sweeper = new Ticker("meridian-gateway-callers", Duration.ofSeconds(1), this::sweep);
   }
 
+  /// The credentials with which the gateway connects on its own behalf.
+  public CallerCredentials own() {
+    return upstream.own();
+  }
+
   /// Logs in without a password if the cluster has no users, or the certificate is that of `user`.
   ///
   /// @return empty if the caller must be asked for a password

@@ -21,6 +21,11 @@ public interface ClusterConnector {
     return Optional.empty();
   }
 
+  /// The credentials with which the gateway connects on its own behalf.
+  default CallerCredentials own() {
+    return CallerCredentials.ANONYMOUS;
+  }
+
   /// Whether the gateway may log users in by their certificates.
   default boolean mayAuthenticateByCertificate() {
     return false;

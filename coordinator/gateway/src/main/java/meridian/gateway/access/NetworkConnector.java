@@ -49,6 +49,14 @@ public record NetworkConnector(
   }
 
   @Override
+  public CallerCredentials own() {
+    return certificates
+        .flatMap(ours -> ours.current().own())
+        .map(own -> new CallerCredentials(Optional.empty(), own.chain()))
+        .orElse(CallerCredentials.ANONYMOUS);
+  }
+
+  @Override
   public boolean mayAuthenticateByCertificate() {
     return certificates
         .flatMap(ours -> ours.current().identity())

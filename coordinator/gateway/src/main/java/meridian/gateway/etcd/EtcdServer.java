@@ -11,17 +11,19 @@ import meridian.gateway.access.LoginFailure;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.etcd.cluster.ClusterService;
 import meridian.gateway.etcd.cluster.Members;
+import meridian.gateway.etcd.cluster.SpaceAlarm;
 import meridian.gateway.etcd.port.EtcdPort;
 import meridian.gateway.etcd.port.Logins;
 import meridian.net.HostPort;
+import meridian.server.etcd.GatewayPresence;
 import meridian.server.telemetry.Scrape;
 
 /// A gateway's port for etcd's API, with its services and their periodic work.
 public final class EtcdServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("meridian.gateway");
-  private static final Duration RETRY_PERIOD = Duration.ofSeconds(1);
 
-  private final Members members = new Members();
+  private final SpaceAlarm alarm = new SpaceAlarm(System::nanoTime);
+  private final Members members = new Members(alarm);
   private final EtcdServices services = new EtcdServices();
   private final Logins logins;
   private final EtcdPort port;
@@ -42,7 +44,7 @@ public final class EtcdServer implements AutoCloseable {
     services.register(methods);
     new ClusterService(members).register(methods);
     logins = new Logins(callers);
-    port = new EtcdPort(vertx, options, methods, logins);
+    port = new EtcdPort(vertx, options.alsoNotReadyIf(members::whyClosed), methods, logins, alarm);
     try {
       address = new HostPort(options.listen().host(), port.listen());
     } catch (IOException failure) {
@@ -63,20 +65,19 @@ public final class EtcdServer implements AutoCloseable {
   private void keepUp() {
     try {
       while (true) {
-        boolean isListed = announce();
-        Thread.sleep(isListed ? Members.RENEWAL_PERIOD : RETRY_PERIOD);
+        announce();
+        Thread.sleep(GatewayPresence.ANNOUNCEMENT_PERIOD);
       }
     } catch (InterruptedException closed) {
       // The gateway stops.
     }
   }
 
-  private boolean announce() {
+  private void announce() {
     try {
-      return logins.borrow(members::renew);
+      var _ = logins.withOwnConnection(members::renew);
     } catch (MeridianException | LoginFailure failure) {
       LOG.log(Level.DEBUG, "the upkeep of etcd's API will be repeated", failure);
-      return false;
     }
   }
 

@@ -110,7 +110,7 @@ public final class JsonReader {
     } catch (StreamConstraintsException tooLong) {
       throw new InvalidRequest(
           ErrorReason.LIMIT_EXCEEDED,
-          "a JSON string, name or number is too long: the limit is %d bytes for a key, and %d for a value"
+          "a JSON string, name or number is too long, or the nesting too deep: the limit is %d bytes for a key, and %d for a value"
               .formatted(Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX));
     } catch (JacksonIOException undecodable) {
       throw new InvalidRequest(
@@ -223,9 +223,11 @@ public final class JsonReader {
 
   private ByteString bytes() {
     expect(parser.hasToken(JsonToken.VALUE_STRING), "a base64 string");
+    // Tools such as `base64` wrap their lines.
+    String text = parser.getString().replace("\n", "").replace("\r", "");
     try {
       return ByteString.copyFrom(
-          Base64.getDecoder().decode(parser.getString().replace('-', '+').replace('_', '/')));
+          Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
     } catch (IllegalArgumentException malformed) {
       throw expected("a base64 string");
     }

@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
@@ -50,7 +51,8 @@ import meridian.model.Value;
 import meridian.rights.Grant;
 import meridian.rights.Right;
 import meridian.rights.User;
-import meridian.server.auth.Ticket;
+import meridian.server.auth.Caller;
+import meridian.server.auth.TicketIssuer;
 import meridian.server.auth.UserChanges;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage.EtcdRequest;
@@ -151,6 +153,7 @@ class EtcdRightsTest {
     for (int gateway = 0; gateway < 2; gateway++) {
       TestClient client = etcd.connect(gateway).with("token", token);
       fails(EtcdError.INVALID_AUTH_TOKEN, () -> client.get("cy/1"));
+      fails(EtcdError.INVALID_AUTH_TOKEN, () -> renew(client, 1));
     }
     assertEquals(
         1, etcd.connect(1).with("token", token("cy", "another horse")).get("cy/1").getCount());
@@ -160,7 +163,11 @@ class EtcdRightsTest {
   void aTokenExpiresButItsStreamsContinue() throws Exception {
     User user = etcd.server().node().directory().store().read().find("ada").orElseThrow();
     long end = System.currentTimeMillis() + 5_000;
-    String ticket = new Ticket(SECRET, end).seal(user);
+    var issuer = new TicketIssuer(etcd.server().node().directory().store()::database);
+    String ticket =
+        issuer.issue(1, new Caller(user, Optional.empty(), end), SECRET, false, end).brief();
+    var grant = LeaseGrantRequest.newBuilder().setID(9).setTTL(1_000).build();
+    ada.call("Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
     String token =
         Base64.getEncoder().encodeToString(("ada:" + ticket).getBytes(StandardCharsets.UTF_8));
     TestClient client = etcd.connect(1).with("token", token);
@@ -182,6 +189,17 @@ class EtcdRightsTest {
       ada.put("ada/watched", "x");
       assertEquals(1, early.take().getEventsCount());
     }
+    assertEquals(1_000, renew(client, 9));
+    String forged =
+        Base64.getEncoder().encodeToString(("root:" + ticket).getBytes(StandardCharsets.UTF_8));
+    fails(EtcdError.INVALID_AUTH_TOKEN, () -> renew(etcd.connect(1).with("token", forged), 9));
+  }
+
+  private static long renew(TestClient client, long lease) {
+    var request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    return client
+        .call("Lease/LeaseKeepAlive", request, LeaseKeepAliveResponse.getDefaultInstance())
+        .getTTL();
   }
 
   @Test

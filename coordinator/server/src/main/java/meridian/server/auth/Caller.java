@@ -28,6 +28,15 @@ public record Caller(User user, Optional<Token> token, long endMillis, boolean i
     return token.isPresent() || isByTicket;
   }
 
+  /// Returns the holder of one of a user's tokens.
+  static Optional<Caller> withToken(User user, String secret) {
+    String hash = Secrets.hash(secret);
+    return user.tokens().stream()
+        .filter(token -> token.hash().equals(hash))
+        .findFirst()
+        .map(token -> new Caller(user, Optional.of(token), token.expiresMillis()));
+  }
+
   /// A login that does not expire.
   static Caller of(User user) {
     return new Caller(user, Optional.empty(), Long.MAX_VALUE);
@@ -41,6 +50,9 @@ public record Caller(User user, Optional<Token> token, long endMillis, boolean i
   /// Returns the user with current rights. Returns a user without rights once the account is
   /// removed, its password is changed, or the token is revoked.
   User currentUser(Users users) {
+    if (user.isGateway()) {
+      return user;
+    }
     return users
         .find(user.name())
         .filter(now -> now.password().equals(user.password()))

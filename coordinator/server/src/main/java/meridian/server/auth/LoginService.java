@@ -22,15 +22,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import meridian.client.Login;
+import meridian.directory.ChangeRefusedException;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
-import meridian.model.Timestamp;
 import meridian.model.Write;
 import meridian.rights.RequestAuthorizer;
 import meridian.rights.RightsChecker;
@@ -71,9 +70,6 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
 
   private static final int DOUBLINGS_MAX = 6;
 
-  /// A brief ticket lasts for two to three of these periods. Those of one period are equal.
-  private static final long TICKET_PERIOD_MILLIS = Duration.ofMinutes(5).toMillis();
-
   /// A name and a password.
   private record Credentials(String name, String password) {}
 
@@ -96,6 +92,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
   private final LongSupplier nodeMillis;
   private final Optional<Duration> staleAfter;
   private final WorkerExecutor hashing;
+  private final TicketIssuer tickets;
 
   /// Serializes password checks per user and address, so that guessing in parallel is no faster.
   private final KeyedTaskQueue turns;
@@ -138,6 +135,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     this.restart = restart;
     this.vertx = vertx;
     this.store = store;
+    this.tickets = new TicketIssuer(store::database);
     this.audit = audit;
     this.staleAfter = staleAfter;
     this.turns = backoff.turns;
@@ -225,14 +223,18 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
 
   /// Trusts the forwarded caller's address and identity only from a client with a gateway
   /// certificate. Any other client could forge the address to evade the delay after wrong
-  /// passwords.
+  /// passwords. A gateway that forwards its own identity logs in as [User#GATEWAY].
   @Override
   public Future<Login> authenticate(
       Optional<String> authorization,
       Optional<X509Certificate> certificate,
       String address,
       ForwardedCaller forwarded) {
-    return callerOfGateway(authorization, certificate, forwarded)
+    boolean isOwn =
+        authorization.isEmpty() && forwarded.identity().equals(certificate.flatMap(Identity::of));
+    return (isOwn && isGateway(certificate)
+            ? Optional.of(Future.succeededFuture(Caller.of(User.GATEWAY)))
+            : callerOfGateway(authorization, certificate, forwarded))
         .map(
             login ->
                 login.<Login>map(
@@ -244,6 +246,10 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
                             certificate,
                             forwarded.identity())))
         .orElseGet(() -> authenticate(authorization, certificate, address));
+  }
+
+  private static boolean isGateway(Optional<X509Certificate> certificate) {
+    return certificate.flatMap(Identity::of).orElse(null) instanceof Identity.OfGateway;
   }
 
   /// Authenticates the caller that a gateway forwards; empty if the certificate is not a gateway's.
@@ -321,13 +327,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
 
     if (given.isPresent()) {
       Credentials said = given.get();
-      Optional<Ticket> ticket = ticketIn(said);
-      return ticket.isEmpty()
-          ? bySecret(said, address, caller -> caller)
-          : bySecret(
-              new Credentials(said.name(), ticket.get().secret()),
-              address,
-              caller -> caller.within(ticket.get()));
+      return byTicket(said, address).compose(holder -> bySecret(said, address, holder));
     }
     if (identity.isPresent() && identity.get() instanceof Identity.OfUser holder) {
       return audited(
@@ -340,18 +340,29 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
         rejectLogin("this cluster has users: give a name and a password"), "", address, "nothing");
   }
 
-  private Optional<Ticket> ticketIn(Credentials given) {
-    return find(given.name()).flatMap(user -> Ticket.open(user, given.password()));
+  /// The turns keep forged tickets from flooding the directory with reads.
+  private Future<Optional<Caller>> byTicket(Credentials given, String address) {
+    Optional<User> user = find(given.name());
+    if (user.isEmpty() || !given.password().startsWith(Ticket.PREFIX)) {
+      return Future.succeededFuture(Optional.empty());
+    }
+    return turns
+        .submit(
+            "tickets " + address,
+            () -> vertx.executeBlocking(() -> tickets.open(user.get(), given.password()), false))
+        .map(found -> found.map(opened -> opened.holder().within(opened.ticket())));
   }
 
-  private Future<Caller> bySecret(Credentials given, String address, UnaryOperator<Caller> limit) {
-    Optional<Caller> holder = byToken(given);
+  private Future<Caller> bySecret(Credentials given, String address, Optional<Caller> byTicket) {
+    Optional<Caller> holder =
+        byTicket.or(
+            () -> find(given.name()).flatMap(user -> Caller.withToken(user, given.password())));
     Future<Caller> login =
         holder
             .map(Future::succeededFuture)
             .orElseGet(() -> byPassword(given, address).map(Caller::of));
     return audited(
-        login.map(limit).compose(this::unlessExpired),
+        login.compose(this::unlessExpired),
         given.name(),
         address,
         holder.flatMap(Caller::token).map(token -> "token " + token.id()).orElse("password"));
@@ -368,29 +379,32 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
         : stream.caller.currentUser(store.users().orElse(Users.NONE));
   }
 
-  /// Whether a client has presented the certificate of a gateway or of a node.
-  public boolean isInfrastructure(NodeId client) {
+  /// Whether a client has presented the certificate of a gateway or of a node, or there is no TLS.
+  public boolean mayBeGateway(NodeId client) {
     StreamLogin stream = loggedIn.get(client);
-    return stream != null && stream.isInfrastructure;
+    return stream != null && stream.mayBeGateway;
   }
 
-  /// Seals the password or token of a client's login (rule K29).
-  ///
-  /// @param isGateway whether the client may get a ticket that outlasts the one it has presented
-  public ClientMessage.Reply tickets(long id, NodeId client, boolean isGateway) {
+  /// Issues tickets for a client's login (rule K29). Blocks.
+  public ClientMessage.Reply tickets(long id, NodeId client) throws ChangeRefusedException {
     StreamLogin stream = loggedIn.get(client);
     if (stream == null || stream.given.isEmpty()) {
-      var why = new Complaint(ErrorReason.INVALID_ARGUMENT, "a ticket needs a password or a token");
-      return ClientMessage.Refused.of(id, why, 0, Timestamp.ZERO);
+      throw new ChangeRefusedException("a ticket needs a password or a token");
     }
-    Caller caller = stream.caller;
-    String given = stream.given.get().password();
-    String secret = Ticket.open(caller.user(), given).map(Ticket::secret).orElse(given);
-    long now = nowMillis();
-    long end = (now / TICKET_PERIOD_MILLIS + 3) * TICKET_PERIOD_MILLIS;
-    String brief = new Ticket(secret, Math.min(end, caller.endMillis())).seal(caller.user());
-    String lasting = isGateway ? new Ticket(secret, Long.MAX_VALUE).seal(caller.user()) : brief;
-    return new ClientMessage.Tickets(id, brief, lasting, Math.min(end, caller.endMillis()) - now);
+    return tickets.issue(
+        id, stream.caller, stream.given.get().password(), stream.mayBeGateway, nowMillis());
+  }
+
+  /// Returns the user of a ticket that is valid apart from its own expiry. Blocks.
+  ///
+  /// @param login a name and a ticket, separated by a colon
+  public User formerHolder(String login) {
+    return split(login)
+        .flatMap(given -> find(given.name()).flatMap(user -> tickets.open(user, given.password())))
+        .map(TicketIssuer.Opened::holder)
+        .filter(holder -> holder.expiry(nodeMillis).isEmpty())
+        .map(Caller::user)
+        .orElse(User.UNAUTHENTICATED);
   }
 
   /// Refuses a password at a cluster without users, since its client expects another cluster or has
@@ -430,17 +444,6 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
         .expiry(nodeMillis)
         .map(LoginService::<Caller>rejectLogin)
         .orElse(Future.succeededFuture(caller));
-  }
-
-  private Optional<Caller> byToken(Credentials given) {
-    String hash = Secrets.hash(given.password());
-    return find(given.name())
-        .flatMap(
-            user ->
-                user.tokens().stream()
-                    .filter(token -> token.hash().equals(hash))
-                    .findFirst()
-                    .map(token -> new Caller(user, Optional.of(token), token.expiresMillis())));
   }
 
   private Future<Caller> byCertificate(String name, X509Certificate shown, long issuedMillis) {
@@ -524,14 +527,17 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     }
     try {
       byte[] bytes = Base64.getDecoder().decode(authorization.substring(BASIC.length()).strip());
-      String text = new String(bytes, StandardCharsets.UTF_8);
-      int colon = text.indexOf(':');
-      return colon < 0
-          ? Optional.empty()
-          : Optional.of(new Credentials(text.substring(0, colon), text.substring(colon + 1)));
+      return split(new String(bytes, StandardCharsets.UTF_8));
     } catch (IllegalArgumentException notBase64) {
       return Optional.empty();
     }
+  }
+
+  private static Optional<Credentials> split(String login) {
+    int colon = login.indexOf(':');
+    return colon < 0
+        ? Optional.empty()
+        : Optional.of(new Credentials(login.substring(0, colon), login.substring(colon + 1)));
   }
 
   private String proof(Credentials given, String kept) {
@@ -553,7 +559,9 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     private final String address;
     private final boolean isUnchecked;
     private final Optional<Credentials> given;
-    private final boolean isInfrastructure;
+
+    /// Without TLS, nothing distinguishes a gateway from another client.
+    private final boolean mayBeGateway;
 
     /// @param identity that of the certificate, or the one that a gateway has forwarded
     StreamLogin(
@@ -563,11 +571,13 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
         Optional<X509Certificate> certificate,
         Optional<Identity> identity) {
       this.given = authorization.flatMap(LoginService::credentials);
-      this.isInfrastructure =
-          certificate
-              .flatMap(Identity::of)
-              .filter(own -> own instanceof Identity.OfGateway || own instanceof Identity.OfNode)
-              .isPresent();
+      this.mayBeGateway =
+          certificate.isEmpty()
+              || certificate
+                  .flatMap(Identity::of)
+                  .filter(
+                      own -> own instanceof Identity.OfGateway || own instanceof Identity.OfNode)
+                  .isPresent();
       this.isUnchecked =
           namesUser(authorization, identity) && caller.user().equals(User.UNRESTRICTED);
       this.caller = caller;
@@ -580,7 +590,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
           caller
               .expiry(nodeMillis)
               .map(why -> new Complaint(ErrorReason.UNAUTHENTICATED, why))
-              .or(() -> RightsChecker.refusal(now, request));
+              .or(() -> RightsChecker.refusal(now, request, mayBeGateway));
       complaint.ifPresent(
           why ->
               audit.logEvent(

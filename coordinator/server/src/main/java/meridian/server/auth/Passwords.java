@@ -39,6 +39,13 @@ final class Passwords {
     return text(salt, hash(password, salt, MEMORY_KIB, ITERATIONS));
   }
 
+  /// Returns a secret that only the password yields, and from which guessing it is as costly as
+  /// from its hash.
+  static String derive(String password, String salt) {
+    byte[] bytes = salt.getBytes(StandardCharsets.UTF_8);
+    return Base64.getEncoder().encodeToString(hash(password, bytes, MEMORY_KIB, ITERATIONS));
+  }
+
   private static String text(byte[] salt, byte[] hash) {
     Base64.Encoder text = Base64.getEncoder().withoutPadding();
     return "$argon2id$v=19$m=%d,t=%d,p=1$%s$%s"

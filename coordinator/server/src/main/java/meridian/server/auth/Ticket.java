@@ -13,10 +13,10 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import meridian.rights.User;
 
-/// A password or token with an expiry, encrypted so that only servers can read it (rule K29).
+/// A token, or the stand-in for a password, with an expiry. It is encrypted so that only servers
+/// can read it (rule K29). A mere signature would let the reader of a server's disk log in.
 ///
-/// The key is derived from the user's salted password hash, so every server has it, and a new
-/// password ends all tickets. A mere signature would let the reader of a backup log in.
+/// The cipher's key also depends on the user's password hash, so a new password ends all tickets.
 public record Ticket(String secret, long endMillis) {
   /// The start of every sealed ticket.
   public static final String PREFIX = "ticket.";
@@ -29,7 +29,8 @@ public record Ticket(String secret, long endMillis) {
   private static final int BLOCK_BYTES = 64;
 
   /// Returns the same text for the same ticket, so that its holders share a gateway's connection.
-  public String seal(User user) {
+  public String seal(User user, String key) {
+    String material = material(user, key);
     byte[] text = secret.getBytes(StandardCharsets.UTF_8);
     int padded = Math.ceilDiv(text.length, BLOCK_BYTES) * BLOCK_BYTES;
     byte[] plain =
@@ -39,8 +40,8 @@ public record Ticket(String secret, long endMillis) {
             .put(text)
             .array();
     try {
-      byte[] nonce = Arrays.copyOf(derive(user, "nonce", plain), NONCE_BYTES);
-      byte[] sealed = cipher(Cipher.ENCRYPT_MODE, user, nonce).doFinal(plain);
+      byte[] nonce = Arrays.copyOf(derive(material, "nonce", plain), NONCE_BYTES);
+      byte[] sealed = cipher(Cipher.ENCRYPT_MODE, material, nonce).doFinal(plain);
       byte[] both = ByteBuffer.allocate(NONCE_BYTES + sealed.length).put(nonce).put(sealed).array();
       return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(both);
     } catch (GeneralSecurityException everyJdkHasIt) {
@@ -48,8 +49,9 @@ public record Ticket(String secret, long endMillis) {
     }
   }
 
-  /// Returns empty unless the text was sealed for this user, with its current password.
-  static Optional<Ticket> open(User user, String text) {
+  /// Returns empty unless the text was sealed under this key, for this user and its current
+  /// password.
+  static Optional<Ticket> open(User user, String key, String text) {
     if (!text.startsWith(PREFIX)) {
       return Optional.empty();
     }
@@ -60,7 +62,7 @@ public record Ticket(String secret, long endMillis) {
       }
       ByteBuffer plain =
           ByteBuffer.wrap(
-              cipher(Cipher.DECRYPT_MODE, user, Arrays.copyOf(both, NONCE_BYTES))
+              cipher(Cipher.DECRYPT_MODE, material(user, key), Arrays.copyOf(both, NONCE_BYTES))
                   .doFinal(both, NONCE_BYTES, both.length - NONCE_BYTES));
       long endMillis = plain.getLong();
       int length = plain.getInt();
@@ -73,18 +75,22 @@ public record Ticket(String secret, long endMillis) {
     }
   }
 
-  private static Cipher cipher(int mode, User user, byte[] nonce) throws GeneralSecurityException {
+  private static String material(User user, String key) {
+    return key + ":" + user.name() + ":" + user.password();
+  }
+
+  private static Cipher cipher(int mode, String material, byte[] nonce)
+      throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-    var key = new SecretKeySpec(derive(user, "key", new byte[0]), "AES");
+    var key = new SecretKeySpec(derive(material, "key", new byte[0]), "AES");
     cipher.init(mode, key, new GCMParameterSpec(Byte.SIZE * TAG_BYTES, nonce));
     return cipher;
   }
 
-  private static byte[] derive(User user, String purpose, byte[] data)
+  private static byte[] derive(String material, String purpose, byte[] data)
       throws GeneralSecurityException {
     Mac mac = Mac.getInstance(MAC);
-    String secret = user.name() + ":" + user.password();
-    mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), MAC));
+    mac.init(new SecretKeySpec(material.getBytes(StandardCharsets.UTF_8), MAC));
     mac.update(purpose.getBytes(StandardCharsets.UTF_8));
     return mac.doFinal(data);
   }

@@ -62,7 +62,10 @@ public final class UserRows implements PolledDirectoryValue.Rows<Users> {
     before.byName().keySet().stream()
         .filter(name -> after.find(name).isEmpty())
         .forEach(
-            name -> tx.put(Key.tuple(REMOVAL, name), Value.number(System.currentTimeMillis())));
+            name -> {
+              tx.put(Key.tuple(REMOVAL, name), Value.number(System.currentTimeMillis()));
+              tx.delete(TicketIssuer.row(name));
+            });
   }
 
   /// Writes the rows that have changed. It compares encoded rows instead of objects, since changing

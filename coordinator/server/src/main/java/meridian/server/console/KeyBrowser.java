@@ -15,14 +15,18 @@ import meridian.client.Meridian;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.model.ErrorReason;
+import meridian.model.EtcdSpace;
+import meridian.model.EtcdValue;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.KeyText;
 import meridian.model.Timestamp;
+import meridian.model.Value;
 import meridian.rights.Grant;
 import meridian.rights.Right;
 import meridian.rights.Role;
 import meridian.rights.User;
+import meridian.server.monitor.EtcdKeyNames;
 import meridian.server.monitor.SqlSchemaCache;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -71,7 +75,7 @@ public record KeyBrowser(String uri, User user, SqlSchemaCache schema) {
         .filter(prefix -> !SqlKeyLayout.isReserved(prefix))
         .distinct()
         .sorted()
-        .map(KeyText::format)
+        .map(prefix -> EtcdKeyNames.format(prefix).orElseGet(() -> text(prefix)))
         .toList();
   }
 
@@ -81,9 +85,14 @@ public record KeyBrowser(String uri, User user, SqlSchemaCache schema) {
 
   Page page(ConsoleRequest.Keys request) {
     String written = request.prefix();
-    Optional<Key> ofTable =
-        written.indexOf('(') > 0 ? new SqlKeyParser(catalog()).parse(written) : Optional.empty();
-    Key prefix = ofTable.orElseGet(() -> KeyText.parse(written));
+    Key prefix =
+        EtcdKeyNames.parse(written)
+            .or(
+                () ->
+                    written.indexOf('(') > 0
+                        ? new SqlKeyParser(catalog()).parse(written)
+                        : Optional.empty())
+            .orElseGet(() -> KeyText.parse(written));
     KeyRange all = KeyRange.prefix(prefix);
     if (prefix.isEmpty() && !user.may(Right.READ, all)) {
       throw new IllegalArgumentException(
@@ -118,7 +127,7 @@ public record KeyBrowser(String uri, User user, SqlSchemaCache schema) {
   Bytes value(ConsoleRequest.Value request) {
     Position at = Position.parse(request.position());
     return read(database -> database.get(at.key(), ReadOptions.at(at.snapshot())))
-        .map(value -> Bytes.of(value.toByteArray(), Integer.MAX_VALUE))
+        .map(value -> Bytes.of(shown(at.key(), value), Integer.MAX_VALUE))
         .orElseThrow(() -> new IllegalArgumentException("the key has expired: search again"));
   }
 
@@ -136,17 +145,32 @@ public record KeyBrowser(String uri, User user, SqlSchemaCache schema) {
   private Item item(Entry entry, Timestamp snapshot) {
     return new Item(
         name(entry.key()),
-        Bytes.of(entry.value().toByteArray(), PREVIEW_BYTES),
+        Bytes.of(shown(entry.key(), entry.value()), PREVIEW_BYTES),
         new Position(snapshot, entry.key()).format());
   }
 
+  /// Leaves out the metadata of a key of the etcd API.
+  private static byte[] shown(Key key, Value value) {
+    boolean hasHeader = key.startsWith(EtcdSpace.KEYS) && EtcdValue.isWellFormed(value);
+    return Arrays.copyOfRange(
+        value.unsafeBytes(), hasHeader ? EtcdValue.HEADER_BYTES : 0, value.size());
+  }
+
   private String name(Key key) {
-    String hex = "0x" + HexFormat.of().formatHex(key.unsafeBytes());
+    String hex = hex(key);
     if (SqlKeyLayout.isReserved(key) && SqlKeyNames.IN_TEXT.matcher(hex).matches()) {
       return schema.rewrite(hex);
     }
+    return EtcdKeyNames.format(key).orElseGet(() -> text(key));
+  }
+
+  private static String text(Key key) {
     String text = KeyText.format(key);
-    return Bytes.isLegible(text) ? text : hex;
+    return Bytes.isLegible(text) && EtcdKeyNames.parse(text).isEmpty() ? text : hex(key);
+  }
+
+  private static String hex(Key key) {
+    return "0x" + HexFormat.of().formatHex(key.unsafeBytes());
   }
 
   /// A key in a snapshot. All pages and values of a listing show the snapshot of its first page.

@@ -50,13 +50,16 @@ public record EtcdRequestHandler(Database database, User user) {
     List<Key> keys = List.of();
     switch (request.action()) {
       case GRANT -> revision = grant(id, request.seconds());
-      case RENEW -> seconds = renew(request.ids());
+      case RENEW -> {
+        revision = database.revisions().recent();
+        seconds = renew(request.ids());
+      }
       case REVOKE -> revision = revoke(id);
       case LIST_KEYS -> keys = keysFrom(id, EtcdSpace.stored(request.data().unsafeBytes()));
       case CHECK_KEYS -> {
         var _ = database.read(ReadOptions.STRICT, tx -> requireWritable(tx, id));
       }
-      case ANNOUNCE -> announce(id, request.data());
+      case ANNOUNCE -> revision = announce(id, request.data());
     }
     return new EtcdReply(request.id(), revision, seconds, keys);
   }
@@ -86,6 +89,10 @@ public record EtcdRequestHandler(Database database, User user) {
     Map<Long, Lease> renewed =
         db.transaction(
             tx -> {
+              // A renewal has no lane, so nothing else keeps it out of an import (rule K26).
+              if (tx.get(EtcdSpace.CLOSED).isPresent()) {
+                throw new InvalidRequest(ErrorReason.UNAVAILABLE, EtcdSpace.IS_CLOSED);
+              }
               Map<Long, Lease> leases = LeaseStore.findAll(tx, ids);
               leases.values().forEach(lease -> LeaseStore.renew(tx, lease, clock));
               return leases;
@@ -132,11 +139,15 @@ public record EtcdRequestHandler(Database database, User user) {
     return id;
   }
 
-  private void announce(long id, Value member) {
+  /// Also opens the key space after a restore or recovery, which a reader may not do (rule K26).
+  ///
+  /// @return the current revision, or 0 while the space is closed
+  private long announce(long id, Value member) {
     byte[] prefix = EtcdSpace.MEMBERS.unsafeBytes();
     byte[] row = ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(id).array();
     database.withReservedKeys().put(Key.wrap(row), member, MEMBER_LIFETIME);
     History.retain(database);
+    return database.get(EtcdSpace.CLOSED).isPresent() ? 0 : database.revisions().current();
   }
 
   /// The refusal does not name the key.

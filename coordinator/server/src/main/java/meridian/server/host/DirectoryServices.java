@@ -14,10 +14,12 @@ import meridian.control.PolicyAdmin;
 import meridian.directory.ChangeRefusedException;
 import meridian.model.AbortReason;
 import meridian.model.ChangeFeed;
+import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.rights.Grant;
+import meridian.rights.RightsChecker;
 import meridian.rights.User;
 import meridian.rights.Users;
 import meridian.runtime.GatekeeperView;
@@ -65,7 +67,7 @@ public final class DirectoryServices implements AutoCloseable {
   private final RequestExecutor accessRequests = new RequestExecutor("rights", 16, this::send);
   private final RequestExecutor etcdRequests =
       new RequestExecutor("etcd's leases", 1_024, this::send);
-  private final boolean hasTls;
+  private final RequestExecutor ticketRequests = new RequestExecutor("tickets", 256, this::send);
 
   /// Runs metadata backup and restore requests. Its concurrency is low, because each request holds
   /// a page in memory.
@@ -78,7 +80,6 @@ public final class DirectoryServices implements AutoCloseable {
       Optional<Certificates> certificates,
       LoginService.Backoff backoff,
       Optional<PasswordReset> reset) {
-    this.hasTls = certificates.isPresent();
     this.store =
         new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
     this.audit = new AuditLog(config.audit(), tasks);
@@ -193,18 +194,13 @@ public final class DirectoryServices implements AutoCloseable {
       }
       case ClientMessage.OfMetadata m -> metadataRequests.submit(m, client, metadata::answer);
       case ClientMessage.AskTickets m ->
-          Optional.of(logins.tickets(m.id(), client, mayBeGateway(client)));
+          ticketRequests.submit(m, client, asked -> logins.tickets(asked.id(), client));
       case ClientMessage.EtcdRequest m -> {
         User user = logins.userOf(client);
-        boolean isGateway = mayBeGateway(client);
+        boolean isGateway = logins.mayBeGateway(client);
         yield etcdRequests.submit(m, client, asked -> answer(asked, user, isGateway));
       }
     };
-  }
-
-  /// Without TLS, nothing distinguishes a gateway from another client.
-  private boolean mayBeGateway(NodeId client) {
-    return !hasTls || logins.isInfrastructure(client);
   }
 
   private ClientMessage.Reply answer(
@@ -215,6 +211,15 @@ public final class DirectoryServices implements AutoCloseable {
       throw new ChangeRefusedException(
           ErrorReason.PERMISSION_DENIED,
           "only a gateway may join etcd's members: use a certificate from `meridian cert gateway`");
+    }
+    if (request.hasTicket()) {
+      User holder = logins.formerHolder(request.data().toUtf8());
+      ClientMessage.EtcdRequest own = request.withData(new byte[0]);
+      Optional<Complaint> refusal = RightsChecker.refusal(holder, own);
+      if (refusal.isPresent()) {
+        // Any other reason would count against the connection, which is not the holder's.
+        throw new ChangeRefusedException(ErrorReason.NOT_FOUND, refusal.get().message());
+      }
     }
     try {
       return new EtcdRequestHandler(node.join().reaper().newSession(), user).answer(request);

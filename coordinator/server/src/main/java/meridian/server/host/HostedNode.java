@@ -111,7 +111,7 @@ public final class HostedNode {
     PeriodicTask expiry = leaseExpiry.chore();
     var etcdLeases =
         new LeaseTasks(
-            () -> LeaseExpiryTask.mayHaveEtcdLeases(ledReplicas()),
+            key -> LeaseExpiryTask.mayFindExpiring(ledReplicas(), key),
             server::reaper,
             () -> System.nanoTime() / 1_000);
     this.taskRunner =

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.control.PeriodicTask;
 import meridian.directory.ChangeRefusedException;
-import meridian.model.EtcdLeaseRows;
+import meridian.model.Key;
 
 /// The periodic task that ends expired leases in the shards that a server leads. It does so in
 /// transactions, so that a renewed lease is never ended (rule X7). A lease's row has a TTL, so
@@ -30,10 +30,11 @@ public final class LeaseExpiryTask {
     this.database = database;
   }
 
-  /// Whether a server that leads these replicas is in charge of etcd's leases, and may find any.
-  public static boolean mayHaveEtcdLeases(List<NodeView.Replica> led) {
+  /// Whether a server that leads these replicas leads the shard of a key, and may find expiring
+  /// keys there.
+  public static boolean mayFindExpiring(List<NodeView.Replica> led, Key key) {
     return led.stream()
-        .filter(replica -> replica.range().contains(EtcdLeaseRows.CLOCK))
+        .filter(replica -> replica.range().contains(key))
         .anyMatch(replica -> replica.changes().hasLifetimes());
   }
 

@@ -24,13 +24,13 @@ public final class SqlSchemaCache {
     this.cluster = cluster;
   }
 
-  /// Names the SQL keys in a text. May block briefly.
+  /// Names the keys of SQL and of the etcd API in a text. May block briefly.
   public String rewrite(String text) {
     if (!SqlKeyNames.IN_TEXT.matcher(text).find()) {
-      return text;
+      return EtcdKeyNames.rewrite(text);
     }
     refreshIfDue().join();
-    return names.rewrite(text);
+    return EtcdKeyNames.rewrite(names.rewrite(text));
   }
 
   public Catalog read() {

@@ -29,6 +29,8 @@ import meridian.client.Meridian;
 import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
 import meridian.jdbc.MeridianDriver;
+import meridian.model.EtcdSpace;
+import meridian.model.EtcdValue;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.net.HostPort;
@@ -163,6 +165,23 @@ class ConsoleTest {
     assertEquals("(\"p\",25)", second.items().getFirst().key());
     assertEquals(new Bytes("19", Optional.empty(), 1), second.items().getFirst().value());
     assertEquals(Optional.empty(), second.next());
+  }
+
+  @Test
+  void keysOfTheEtcdApiAppearAsItsClientsSeeThem() throws IOException {
+    Key stored = EtcdSpace.stored(Key.utf8("/pods/a(1)").toByteArray());
+    Value value = EtcdValue.created(0, StandardCharsets.UTF_8.encode("running")).encode();
+    database.withReservedKeys().put(stored, value);
+    KeyBrowser.Item item = keys(JsonObject.of("prefix", "etcd:/pods/a(")).items().getFirst();
+    assertEquals("etcd:/pods/a(1)", item.key());
+    assertEquals(Optional.of("running"), item.value().text());
+    String whole = answer("value", JsonObject.of("position", item.position()));
+    assertEquals(item.value(), Bytes.FORMAT.reader().apply(whole));
+    String report = answer("key-names", JsonObject.of("texts", List.of("split at " + stored)));
+    assertTrue(report.contains("split at etcd:/pods/a(1)"), report);
+
+    database.put(Key.utf8("etcd:other"), value);
+    assertEquals(List.of("0x657463643a6f74686572"), keys("etc"));
   }
 
   private static KeyBrowser.Page keys(JsonObject request) throws IOException {

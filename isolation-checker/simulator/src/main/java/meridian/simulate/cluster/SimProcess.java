@@ -45,6 +45,8 @@ import meridian.identity.NodeRejectedException;
 import meridian.identity.RecoveryProgress;
 import meridian.identity.UnconfirmedDiskGuard;
 import meridian.ledger.LedgerMessage;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -61,6 +63,7 @@ import meridian.paxos.PaxosMessage;
 import meridian.rights.RightsChecker;
 import meridian.rights.Users;
 import meridian.runtime.NodeAdmission.Replaces;
+import meridian.server.etcd.EtcdRequestHandler;
 import meridian.server.etcd.LeaseTasks;
 import meridian.server.host.LeaseExpiryTask;
 import meridian.server.host.NodeView;
@@ -69,10 +72,12 @@ import meridian.shard.RecoveredStores;
 import meridian.simulate.fault.FeatureCoveragePoint;
 import meridian.simulate.kernel.Machine;
 import meridian.simulate.kernel.SeededRandom;
+import meridian.simulate.oracle.EtcdOracle;
 import meridian.simulate.oracle.ReplicaStateOracle;
 import meridian.sql.catalog.CatalogFence;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
+import meridian.txn.InvalidRequest;
 
 /// A simulated process from start to crash, with the production control plane and identity checks.
 /// Its threads run one at a time within the node's steps, so they pause and die with the process.
@@ -231,7 +236,45 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
             }
           });
     }
+    if (request instanceof ClientMessage.EtcdRequest etcd) {
+      unstarted.add(new Task(reaperClient(), () -> answer(etcd, client)));
+    }
     return NodeAssemblyFactory.answer(request);
+  }
+
+  private void answer(ClientMessage.EtcdRequest request, NodeId client) {
+    ClientMessage.Reply reply;
+    try {
+      reply =
+          new EtcdRequestHandler(running.orElseThrow().database(), EtcdOracle.USER).answer(request);
+    } catch (InvalidRequest refused) {
+      reply = refusal(request, refused.reason(), refused);
+    } catch (MeridianException failure) {
+      if (failure.errorReason() != ErrorReason.PERMISSION_DENIED) {
+        log(Level.DEBUG, request + " has failed: " + failure.getMessage());
+        return;
+      }
+      reply = refusal(request, failure.errorReason(), failure);
+    }
+    outbox.add(new Effects.Send(client, reply));
+  }
+
+  private static ClientMessage.Reply refusal(
+      ClientMessage.Request request, ErrorReason reason, RuntimeException why) {
+    var complaint = new Complaint(reason, String.valueOf(why.getMessage()));
+    return ClientMessage.Refused.of(request.id(), complaint, 0, Timestamp.ZERO);
+  }
+
+  /// Connects on first use, so that runs without expiring keys need no such client.
+  private InternalClient reaperClient() {
+    if (clients.size() == 1) {
+      var client =
+          InternalClient.of(
+              NodeId.REAPER_CLIENT, -sessionName(boot), boot.chance().split("reaper"));
+      client.session().tick(now.monotonicMicros());
+      clients.add(client);
+    }
+    return clients.getLast();
   }
 
   private Node guarded(ServerNode server) {
@@ -349,24 +392,19 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   private void startReaper() {
     if (!reapsLeases && view.stream().anyMatch(replica -> replica.changes().hasLifetimes())) {
       reapsLeases = true;
-      var client =
-          InternalClient.of(
-              NodeId.REAPER_CLIENT, -sessionName(boot), boot.chance().split("reaper"));
-      client.session().tick(now.monotonicMicros());
-      clients.add(client);
       PeriodicTask reaping =
           new LeaseExpiryTask(this::led, () -> running.orElseThrow().database()).chore();
-      unstarted.add(new Task(client, () -> repeat(reaping, () -> false)));
+      unstarted.add(new Task(reaperClient(), () -> repeat(reaping, () -> false)));
     }
     if (reapsLeases && !reapsEtcdLeases && cluster.oracles().etcd().isInUse()) {
       reapsEtcdLeases = true;
       var tasks =
           new LeaseTasks(
-              () -> LeaseExpiryTask.mayHaveEtcdLeases(led()),
+              key -> LeaseExpiryTask.mayFindExpiring(led(), key),
               () -> running.orElseThrow().database(),
               () -> now.monotonicMicros());
       for (PeriodicTask chore : tasks.chores()) {
-        unstarted.add(new Task(clients.getLast(), () -> repeat(chore, () -> false)));
+        unstarted.add(new Task(reaperClient(), () -> repeat(chore, () -> false)));
       }
     }
   }
@@ -417,10 +455,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   @Override
   public void finish(Now at, Effects out) {
     node.finish(at, out);
-    for (InternalClient client : clients) {
-      client.takeReplies(out.sends());
-      client.takeReplies(out.sendsAhead());
-    }
+    deliverInternally(out);
     while (!unstarted.isEmpty()) {
       Task task = unstarted.remove();
       ApplicationThread thread = new ApplicationThread(task.client().session());
@@ -430,9 +465,17 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     }
     workers.forEach(worker -> inTurn(worker, worker.thread()::proceed));
     workers.removeIf(worker -> worker.thread().isIdle());
-    clients.forEach(client -> client.sendRequests(this::arrive));
     outbox.forEach(send -> out.send(send.to(), send.message()));
     outbox.clear();
+    deliverInternally(out);
+    clients.forEach(client -> client.sendRequests(this::arrive));
+  }
+
+  private void deliverInternally(Effects out) {
+    for (InternalClient client : clients) {
+      client.takeReplies(out.sends());
+      client.takeReplies(out.sendsAhead());
+    }
   }
 
   private void arrive(Input input) {

@@ -110,7 +110,7 @@ final class ControlClients {
 
   /// Starts gateways of etcd's API, which fail over between all nodes.
   void addEtcdGateways() {
-    var workload = new EtcdWorkload(cluster.plan().thinkMicrosMax());
+    var workload = new EtcdWorkload(cluster.plan().thinkMicrosMax(), true);
     etcd = Optional.of(workload);
     for (NodeId founder : cluster.plan().founders().stream().limit(GATEWAYS).toList()) {
       var id = new NodeId(GATEWAYS_FROM + founder.number());

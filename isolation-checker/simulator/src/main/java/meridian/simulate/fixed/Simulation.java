@@ -270,7 +270,7 @@ public final class Simulation {
         switch (options.workload()) {
           case SqlWorkload.NAME -> drawn.forTables(SqlWorkload.cuts());
           case QueueWorkload.NAME -> drawn.cutFor(new QueueWorkload());
-          case EtcdWorkload.NAME -> drawn.cutFor(new EtcdWorkload(drawn.thinkMicrosMax()));
+          case EtcdWorkload.NAME -> drawn.cutFor(new EtcdWorkload(drawn.thinkMicrosMax(), false));
           default -> drawn;
         };
     this.mixed = options.includes(MixedLoad.NAME) ? Optional.of(new MixedLoad()) : Optional.empty();
@@ -431,7 +431,7 @@ public final class Simulation {
       return List.of(new SqlWorkload());
     }
     if (name.equals(EtcdWorkload.NAME)) {
-      return List.of(new EtcdWorkload(plan.thinkMicrosMax()));
+      return List.of(new EtcdWorkload(plan.thinkMicrosMax(), false));
     }
     if (name.equals(Options.GROUPS)) {
       return List.of(

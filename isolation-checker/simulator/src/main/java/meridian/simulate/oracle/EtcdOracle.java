@@ -21,6 +21,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.entry.Command;
 import meridian.entry.Decision;
@@ -32,11 +34,25 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import meridian.rights.User;
 
 /// Checks the guarantees of etcd's API. Revisions must be unique and follow real time, even across
 /// a recovery. Responses and events must match the chosen logs, unless a rebuild came after their
 /// request began.
 public final class EtcdOracle {
+  /// The user for whom servers work on leases (rule X37). It may write the keys up to `l`, and the
+  /// other keys stand for those of other users.
+  public static final User USER =
+      new User(
+          "etcd",
+          "",
+          false,
+          IntStream.rangeClosed('a', 'l')
+              .mapToObj(key -> new Grant(Right.WRITE, EtcdSpace.stored(new byte[] {(byte) key})))
+              .collect(Collectors.toCollection(TreeSet::new)));
+
   private static final KeyRange KEYS = KeyRange.prefix(EtcdSpace.KEYS);
 
   /// What had happened when a request began.
@@ -106,6 +122,7 @@ public final class EtcdOracle {
   private final SortedMap<Timestamp, TxnId> commits = new TreeMap<>();
   private final SortedSet<Long> written = new TreeSet<>();
   private final SequencedSet<ByteString> refused = new LinkedHashSet<>();
+  private final SortedMap<Long, Start> revocations = new TreeMap<>();
   private long seen;
   private long compaction;
   private long compactedMicros;
@@ -226,7 +243,34 @@ public final class EtcdOracle {
                 .map(watch -> watch.violation(model)))
         .flatMap(Optional::stream)
         .findFirst()
-        .or(() -> refusedCommit(model));
+        .or(() -> refusedCommit(model))
+        .or(() -> forbiddenRevocation(model));
+  }
+
+  /// Records that a server has revoked a lease for the [#USER].
+  public void revoked(Start start, long revision) {
+    revocations.put(revision, start);
+  }
+
+  /// Checks that a lease which nobody has revoked has had its time to live (rule X31).
+  ///
+  /// @param renewed the start of its grant, or of its latest successful renewal
+  public void expired(Start renewed, long ttlSeconds) {
+    long micros = nowMicros.getAsLong() - renewed.micros();
+    Invariant.check(
+        micros >= 1_000_000 * ttlSeconds || losses.hasRebuildSince(renewed.micros()),
+        "a lease of %s seconds has ended after %s microseconds",
+        ttlSeconds,
+        micros);
+  }
+
+  private Optional<String> forbiddenRevocation(EtcdModel model) {
+    return revocations.entrySet().stream()
+        .filter(one -> isDetermined(one.getValue(), one.getKey()))
+        .flatMap(one -> model.events(KEYS, one.getKey(), one.getKey()).stream())
+        .filter(event -> !USER.may(Right.WRITE, KeyRange.point(stored(event.getKv().getKey()))))
+        .findFirst()
+        .map(event -> "a revocation has exceeded its user's rights: " + event);
   }
 
   private Optional<String> refusedCommit(EtcdModel model) {

@@ -2,6 +2,7 @@ package meridian.simulate.control;
 
 import static meridian.simulate.control.SimOperator.SECONDS;
 
+import java.util.function.BiConsumer;
 import meridian.shard.Tuning;
 import meridian.simulate.Seeds;
 import meridian.simulate.kernel.Trace;
@@ -23,12 +24,26 @@ class EtcdRunsTest {
   }
 
   @Test
-  @Tag("extended")
-  void noRevisionIsReusedAfterADisaster() {
-    Seeds.runUntil(2, EtcdRunsTest::runWithDisaster, Seeds.reached("fault: recovery"));
+  void serversRevokeAndExpireLeases() {
+    Seeds.runUntil(
+        1,
+        seed -> run(seed, (_, operator) -> operator.pause(12 * SECONDS)),
+        Seeds.reached(EtcdWorkload.REVOCATIONS, EtcdWorkload.EXPIRIES));
   }
 
-  private static Summary runWithDisaster(long seed) {
+  @Test
+  @Tag("extended")
+  void noRevisionIsReusedAfterADisaster() {
+    Seeds.runUntil(
+        2, seed -> run(seed, EtcdRunsTest::playDisaster), Seeds.reached("fault: recovery"));
+  }
+
+  private static void playDisaster(ControlCluster cluster, SimOperator operator) {
+    new AdminEpisodes(cluster, operator, new ControlFaults(cluster, operator))
+        .play(AdminEpisodes.Kind.DISASTER);
+  }
+
+  private static Summary run(long seed, BiConsumer<ControlCluster, SimOperator> episode) {
     var cluster =
         new ControlCluster(seed, ControlPlan.of(3, 3, Tuning.DEFAULT, 10_000), Trace.silent());
     try {
@@ -37,8 +52,7 @@ class EtcdRunsTest {
       operator.finishUpgrade();
       cluster.clients().addEtcdGateways();
       operator.awaitResolved(EtcdWorkload.stalled(cluster.world().tally()));
-      new AdminEpisodes(cluster, operator, new ControlFaults(cluster, operator))
-          .play(AdminEpisodes.Kind.DISASTER);
+      episode.accept(cluster, operator);
       operator.awaitResolved(EtcdWorkload.stalled(cluster.world().tally()));
       ControlSimulation.verifyRun(cluster, operator);
       return Summary.of(seed, EtcdWorkload.NAME, cluster);

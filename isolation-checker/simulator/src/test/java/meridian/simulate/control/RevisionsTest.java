@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
@@ -32,7 +33,9 @@ import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
 import meridian.model.EtcdValue;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Lane;
+import meridian.model.LaneBlocks;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -49,6 +52,7 @@ import meridian.simulate.kernel.Trace;
 import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
 import meridian.txn.ClientMessage;
+import meridian.txn.ClientMessage.EtcdRequest;
 import meridian.txn.Entry;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.AfterEach;
@@ -444,24 +448,148 @@ class RevisionsTest {
   }
 
   @Test
+  void noLaneIsClaimedOnceAnImportHasBegun() {
+    Function<Database, Long> overtakenPut =
+        db ->
+            db.revisions()
+                .write(
+                    tx -> {
+                      var _ = db.revisions().current(); // The request's own round is over too.
+                      db.newSession().withReservedKeys().put(EtcdSpace.CLOSED, Value.EMPTY);
+                      tx.put(A, ONE);
+                      return true;
+                    })
+                .revision();
+    assertInstanceOf(RetriableException.class, failure(first, overtakenPut));
+    assertEquals(Optional.empty(), second.call(operator, db -> db.get(A)));
+  }
+
+  @Test
+  void connectionsThatFindNoWideBlockUseNarrowOnes() {
+    first.call(
+        operator,
+        db ->
+            db.withReservedKeys()
+                .transaction(
+                    tx -> {
+                      Value taken = Value.number(db.now().plusMillis(60_000).packed());
+                      IntStream.range(0, LaneBlocks.WIDE)
+                          .forEach(block -> tx.put(LaneBlocks.row(block), taken));
+                      return true;
+                    }));
+    publishFuture();
+    List<Long> revisions = new ArrayList<>();
+    List<ScriptedClient> gateways = List.of(first, second, third);
+    gateways.forEach(gateway -> startPuts(gateway, "g" + gateways.indexOf(gateway), 40, revisions));
+    awaitDistinct(revisions, 120);
+    assertTrue(revisions.stream().allMatch(revision -> blockOf(revision) >= LaneBlocks.WIDE));
+  }
+
+  @Test
   void theLeaseClockStopsWhileNoRoundSucceeds() {
     first.call(
         operator,
         connection -> {
           Database db = connection.withReservedKeys();
-          EtcdLeaseRows.granted(1, 60, 61_000).forEach(db::put);
-          var micros = new AtomicLong();
-          var tasks = new LeaseTasks(() -> true, () -> db, () -> micros.addAndGet(100_000));
-          Executable tick = tasks.chores().getFirst().work()::run;
-          assertDoesNotThrow(tick);
-          assertDoesNotThrow(tick);
-          long counted = LeaseStore.clock(db).orElseThrow();
-          assertTrue(counted > 0);
+          Executable tick = leaseClock(db);
+          long counted = countWithGateway(db, tick);
           db.put(EtcdSpace.CLOSED, Value.EMPTY);
           assertThrows(RetriableException.class, tick);
           assertEquals(counted, LeaseStore.clock(db).orElseThrow());
           return true;
         });
+  }
+
+  @Test
+  void theLeaseClockStopsWhileNoGatewayRuns() {
+    first.call(
+        operator,
+        connection -> {
+          Database db = connection.withReservedKeys();
+          Executable tick = leaseClock(db);
+          long counted = countWithGateway(db, tick);
+          IntStream.range(0, 40).forEach(_ -> assertDoesNotThrow(tick));
+          long stopped = LeaseStore.clock(db).orElseThrow();
+          assertTrue(stopped - counted <= 2_000, stopped + " after " + counted);
+          assertTrue(countWithGateway(db, tick) > stopped);
+          return true;
+        });
+  }
+
+  /// Grants a lease, and returns a tick of a clock that gains 100 ms with each reading.
+  private static Executable leaseClock(Database db) {
+    EtcdLeaseRows.granted(1, 60, 61_000).forEach(db::put);
+    var micros = new AtomicLong();
+    var tasks = new LeaseTasks(_ -> true, () -> db, () -> micros.addAndGet(100_000));
+    return tasks.chores().getFirst().work()::run;
+  }
+
+  private static long countWithGateway(Database db, Executable tick) {
+    db.put(EtcdSpace.MEMBERS.next(), Value.EMPTY);
+    IntStream.range(0, 4).forEach(_ -> assertDoesNotThrow(tick));
+    long counted = LeaseStore.clock(db).orElseThrow();
+    assertTrue(counted > 0);
+    return counted;
+  }
+
+  /// The rows are those that the loss of one shard's commits can leave.
+  @Test
+  void serversRepairAndEndLeasesAfterARecovery() {
+    Key orphan = key("orphan");
+    Key unleased = key("unleased");
+    put(third, A);
+    cluster.oracles().etcd().covered(cluster.oracles().etcd().start(), 1);
+    third.call(
+        operator,
+        connection -> {
+          Database db = connection.withReservedKeys();
+          EtcdLeaseRows.granted(1, 2, 3_000).forEach(db::put);
+          db.put(A, leased(1));
+          db.put(EtcdLeaseRows.state(2), Value.number(2));
+          db.put(Z, leased(2));
+          db.put(orphan, leased(3));
+          db.put(EtcdLeaseRows.deadline(3), Value.number(9));
+          db.put(EtcdLeaseRows.due(9, 3), Value.EMPTY);
+          db.put(unleased, leased(0));
+          return db.put(EtcdLeaseRows.attached(3, unleased), Value.EMPTY);
+        });
+    operator.pause(SECONDS);
+    cluster.world().machine(N3).crash();
+    recoverOnThird();
+    List<Key> expected = List.of(unleased, EtcdLeaseRows.REPAIRED, EtcdLeaseRows.CLOCK);
+    List<Key> left = List.of();
+    for (int second = 0; second < 30 && !left.equals(expected); second++) {
+      operator.pause(SECONDS);
+      left =
+          third.call(
+              operator,
+              db -> {
+                var _ = db.send(EtcdRequest.of(EtcdRequest.Action.ANNOUNCE, 1));
+                return Stream.of(EtcdSpace.KEYS, EtcdSpace.LEASES)
+                    .flatMap(prefix -> db.scan(KeyRange.prefix(prefix)).stream())
+                    .map(Entry::key)
+                    .toList();
+              });
+    }
+    assertEquals(expected, left);
+  }
+
+  private static Value leased(long lease) {
+    return EtcdValue.created(lease, ByteBuffer.allocate(0)).encode();
+  }
+
+  /// The third server must be down.
+  private void recoverOnThird() {
+    List.of(N1, N2).forEach(cluster::remove);
+    cluster.world().machine(N3).boot();
+    var consent = new ClusterRecovery.Consent(List.of(N1, N2), true, false);
+    operator.await(
+        "the recovery",
+        () ->
+            operator
+                .retryUntilDone(
+                    "a step", server -> RecoveryEpisode.on(server).step(consent, _ -> List.of()))
+                .isEmpty());
   }
 
   @Test
@@ -472,17 +600,8 @@ class RevisionsTest {
     put(first, A);
     publishFuture();
     long lost = put(first, A);
-    List.of(N1, N2).forEach(cluster::remove);
     // The survivor's clock has not yet reached the lost revision when the recovery ends.
-    cluster.world().machine(N3).boot();
-    var consent = new ClusterRecovery.Consent(List.of(N1, N2), true, false);
-    operator.await(
-        "the recovery",
-        () ->
-            operator
-                .retryUntilDone(
-                    "a step", server -> RecoveryEpisode.on(server).step(consent, _ -> List.of()))
-                .isEmpty());
+    recoverOnThird();
     long recovered = third.call(operator, db -> EtcdSpace.revision(db.now()));
     AtRevision<Optional<Timestamp>> found = versionOf(third, A);
     assertEquals(Optional.of(EtcdSpace.timestamp(kept)), found.value());

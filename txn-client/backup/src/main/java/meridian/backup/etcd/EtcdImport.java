@@ -22,6 +22,12 @@ public final class EtcdImport {
   private static final String COPY_AGAIN =
       "add --replace to make Meridian match etcd's current revision";
 
+  private static final KeyRange API_SERVER_LEASES =
+      KeyRange.prefix(Key.utf8("/registry/leases/kube-system/apiserver-"));
+
+  /// An API server renews every 10 seconds, with a little jitter.
+  private static final Duration API_SERVER_SILENCE = Duration.ofSeconds(12);
+
   /// The outcome of a finished import.
   ///
   /// @param leased how many of the keys had a lease
@@ -102,7 +108,9 @@ public final class EtcdImport {
             if (canCatchUp) {
               catchUp(etcd.revision(keys));
             }
+            long caughtUpNanos = System.nanoTime();
             Comparison.Totals totals = verify();
+            awaitApiServers(Duration.ofNanos(System.nanoTime() - caughtUpNanos));
             Optional<String> change = laterChange(totals);
             if (change.isPresent()) {
               throw new BackupException(
@@ -117,6 +125,19 @@ public final class EtcdImport {
             throw failure;
           }
         });
+  }
+
+  /// An idle kube-apiserver shows that it runs only by renewing its lease object.
+  private void awaitApiServers(Duration waited) {
+    KeyRange leases = keys.intersect(API_SERVER_LEASES);
+    Duration left = API_SERVER_SILENCE.minus(waited);
+    if (left.isPositive()
+        && !leases.isEmpty()
+        && etcd.count(leases, target.state().revision()) > 0) {
+      err.printf("waiting %d s to see that no kube-apiserver writes any more%n", left.toSeconds());
+      err.flush();
+      Ticker.SYSTEM.pause(left);
+    }
   }
 
   private static <T> T explainingFailures(Supplier<T> run) {

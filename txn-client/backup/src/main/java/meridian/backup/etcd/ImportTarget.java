@@ -91,6 +91,7 @@ public final class ImportTarget {
   /// @param decide returns the state to continue from, given the stored one
   void claim(boolean replaces, Function<Optional<ImportState>, ImportState> decide) {
     String owner = UUID.randomUUID().toString();
+    Timestamp lastWrite = scope.isForEtcdApi() ? awaitLastEtcdWrite(replaces) : Timestamp.ZERO;
     advance(
         tx -> {
           Optional<ImportState> found = read(tx);
@@ -101,14 +102,29 @@ public final class ImportTarget {
           }
           ImportState next = decide.apply(found).withOwner(owner, 0);
           if (scope.isForEtcdApi()) {
-            closeEtcdApi(tx, found.isPresent() || replaces);
+            refuseEtcdKeys(tx, found.isPresent() || replaces);
+            EtcdCopies.requireNoWriteSince(tx, lastWrite);
+            EtcdCopies.close(tx, CLOSER);
           }
           tx.put(scope.stateKey(), next.encode());
           return next;
         });
   }
 
-  private void closeEtcdApi(Transaction tx, boolean mayHaveKeys) {
+  /// Refuses a target that has keys before the wait, and not only after it.
+  private Timestamp awaitLastEtcdWrite(boolean replaces) {
+    return new RequestRetrier()
+        .retry(
+            () -> {
+              database.transact(
+                  tx -> {
+                    refuseEtcdKeys(tx, read(tx).isPresent() || replaces);
+                  });
+              return EtcdCopies.awaitLastWrite(database);
+            });
+  }
+
+  private void refuseEtcdKeys(Transaction tx, boolean mayHaveKeys) {
     for (KeyRange range :
         mayHaveKeys ? scope.restOfEtcdApi() : List.of(KeyRange.prefix(EtcdSpace.KEYS))) {
       for (var entry : tx.scan(range).limit(1).list()) {
@@ -118,7 +134,6 @@ public final class ImportTarget {
                 .formatted(Key.wrap(EtcdSpace.visible(entry.key()))));
       }
     }
-    EtcdCopies.close(tx, CLOSER);
   }
 
   private void refuseOverlap(Transaction tx) {

@@ -16,6 +16,7 @@ import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 
 /// The steps around a restore that writes the keys of the etcd API.
@@ -62,9 +63,15 @@ record EtcdRestore(Database database, Backup backup) {
     return first(backup, key).filter(row -> row.key().equals(key)).flatMap(Row::value);
   }
 
-  void close() {
+  Timestamp awaitLastWrite() {
+    return EtcdCopies.awaitLastWrite(database);
+  }
+
+  /// @param lastWrite the result of [#awaitLastWrite], from before the target was examined
+  void close(Timestamp lastWrite) {
     database.transact(
         tx -> {
+          EtcdCopies.requireNoWriteSince(tx, lastWrite);
           EtcdCopies.close(tx, CLOSER);
         });
   }

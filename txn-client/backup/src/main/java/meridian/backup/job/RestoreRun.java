@@ -32,6 +32,7 @@ import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Timestamp;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.txn.Entry;
 
@@ -156,6 +157,7 @@ public final class RestoreRun {
       throws IOException {
     refuseLongKeys();
     Optional<EtcdRestore> etcd = EtcdRestore.of(database, backup, mapping, true);
+    Timestamp lastEtcdWrite = etcd.map(EtcdRestore::awaitLastWrite).orElse(Timestamp.ZERO);
     // Witnesses are keys that are reread at the end, to detect that the cluster was replaced during
     // the restore. They are the first non-expiring key found in the target, and the first one
     // written.
@@ -187,7 +189,7 @@ public final class RestoreRun {
     if (isEmpty) {
       ifEmpty.run();
     }
-    etcd.ifPresent(EtcdRestore::close);
+    etcd.ifPresent(restore -> restore.close(lastEtcdWrite));
     if (isEmpty) {
       putAll(writer, put);
     } else {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import meridian.backup.Row;
 import meridian.backup.Stores;
 import meridian.client.Database;
@@ -17,8 +18,12 @@ import meridian.client.fake.InMemoryTransport;
 import meridian.exit.ExitCode;
 import meridian.model.EtcdSpace;
 import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.LaneBlocks;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.ClientMessage;
+import meridian.txn.Entry;
 import org.junit.jupiter.api.Test;
 
 class ImportTargetTest {
@@ -68,6 +73,37 @@ class ImportTargetTest {
       assertEquals(Optional.empty(), db.get(EtcdSpace.CLOSED));
       assertEquals(Optional.of(Value.number(9)), db.get(EtcdSpace.COMPACTION));
     }
+  }
+
+  @Test
+  void anImportForTheEtcdApiWaitsForTheWritesUnderWay() {
+    try (Database db = Stores.open()) {
+      Timestamp end = claimLane(db, 0);
+      var target = new ImportTarget(db, new ImportScope(Key.EMPTY, true));
+      target.claim(false, _ -> ImportState.begin("c", 9));
+      Entry closed = db.scan(KeyRange.point(EtcdSpace.CLOSED)).list().getFirst();
+      assertTrue(closed.version().orElseThrow().isAfter(end));
+    }
+  }
+
+  @Test
+  void anImportForTheEtcdApiIsRefusedWhileClientsWrite() {
+    try (Database db = Stores.open()) {
+      var target = new ImportTarget(db, new ImportScope(Key.EMPTY, true));
+      Function<Optional<ImportState>, ImportState> overtaken =
+          _ -> {
+            claimLane(db.newSession(), 1);
+            return ImportState.begin("c", 9);
+          };
+      Stores.assertExit(ExitCode.CANNOT_CREATE, () -> target.claim(false, overtaken));
+      assertEquals(Optional.empty(), db.get(EtcdSpace.CLOSED));
+    }
+  }
+
+  private static Timestamp claimLane(Database db, int block) {
+    Timestamp end = db.now().plusMillis(300);
+    db.withReservedKeys().put(LaneBlocks.row(block), Value.number(end.packed()));
+    return end;
   }
 
   @Test

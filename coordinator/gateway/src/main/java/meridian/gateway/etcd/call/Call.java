@@ -2,6 +2,8 @@ package meridian.gateway.etcd.call;
 
 import java.util.Optional;
 import meridian.client.Database;
+import meridian.txn.ClientMessage.EtcdReply;
+import meridian.txn.ClientMessage.EtcdRequest;
 
 /// One call or stream, as its handler sees it. Thread-safe.
 public interface Call {
@@ -11,6 +13,11 @@ public interface Call {
 
   /// The user who has logged in, if any.
   Optional<String> user();
+
+  /// Renews leases. Unlike other requests, that works after the caller's token has expired.
+  default EtcdReply renew(EtcdRequest renewal) {
+    return LeaseRequests.run(this, renewal);
+  }
 
   /// Counts memory against the gateway's budget until the call ends.
   ///

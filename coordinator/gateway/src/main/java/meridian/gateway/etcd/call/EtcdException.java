@@ -8,6 +8,7 @@ import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
+import meridian.model.EtcdSpace;
 import meridian.revision.RevisionUnavailable;
 import meridian.txn.InvalidRequest;
 
@@ -48,6 +49,9 @@ public final class EtcdException extends RuntimeException {
     String text = String.valueOf(failure.getMessage());
     if (AbortReason.reportsFullDisk(text)) {
       return EtcdError.NO_SPACE.exception();
+    }
+    if (text.contains(EtcdSpace.IS_CLOSED)) {
+      return new EtcdException(GrpcStatus.UNAVAILABLE, EtcdSpace.IS_CLOSED);
     }
     return switch (reason) {
       case PERMISSION_DENIED -> EtcdError.PERMISSION_DENIED.exception();

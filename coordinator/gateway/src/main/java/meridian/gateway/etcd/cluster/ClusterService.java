@@ -1,9 +1,12 @@
 package meridian.gateway.etcd.cluster;
 
+import dev.meridian.etcd.AlarmMember;
 import dev.meridian.etcd.AlarmRequest;
 import dev.meridian.etcd.AlarmResponse;
+import dev.meridian.etcd.AlarmType;
 import dev.meridian.etcd.DefragmentRequest;
 import dev.meridian.etcd.DefragmentResponse;
+import dev.meridian.etcd.Member;
 import dev.meridian.etcd.MemberListRequest;
 import dev.meridian.etcd.MemberListResponse;
 import dev.meridian.etcd.ResponseHeader;
@@ -39,7 +42,7 @@ public final class ClusterService {
         "Cluster/MemberList", MemberListRequest.getDefaultInstance(), (_, call) -> list(call));
     methods.unary(
         "Maintenance/Status", StatusRequest.getDefaultInstance(), (_, call) -> status(call));
-    methods.unary("Maintenance/Alarm", AlarmRequest.getDefaultInstance(), ClusterService::alarm);
+    methods.unary("Maintenance/Alarm", AlarmRequest.getDefaultInstance(), this::alarm);
     // The servers reclaim space by themselves.
     methods.unary(
         "Maintenance/Defragment",
@@ -69,6 +72,9 @@ public final class ClusterService {
       status.setHeader(Headers.at(revision)).setRaftIndex(revision).setRaftAppliedIndex(revision);
       long bytes = database.estimateSize(KeyRange.prefix(EtcdSpace.KEYS));
       status.setDbSize(bytes).setDbSizeInUse(bytes);
+      for (Member member : members.alarmed()) {
+        status.addErrors("memberID:%d alarm:NOSPACE ".formatted(member.getID()));
+      }
     } catch (RuntimeException failure) {
       // Any client may ask for the version, and learns only as much more as it may read.
       EtcdException why = EtcdException.of(failure);
@@ -79,12 +85,23 @@ public final class ClusterService {
     return status.build();
   }
 
-  private static AlarmResponse alarm(AlarmRequest request, Call call) {
+  private AlarmResponse alarm(AlarmRequest request, Call call) {
     if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
       throw new EtcdException(
-          GrpcStatus.UNIMPLEMENTED, "Meridian has no alarms to raise: see `meridian admin status`");
+          GrpcStatus.UNIMPLEMENTED,
+          "only a full disk raises an alarm: see `meridian admin status`");
     }
-    return AlarmResponse.newBuilder().setHeader(header(call)).build();
+    var response = AlarmResponse.newBuilder().setHeader(header(call));
+    if (request.getAction() == AlarmRequest.AlarmAction.GET) {
+      members.alarmed().forEach(member -> response.addAlarms(noSpace(member.getID())));
+    } else if (members.disarm(request.getMemberID())) {
+      response.addAlarms(noSpace(request.getMemberID()));
+    }
+    return response.build();
+  }
+
+  private static AlarmMember noSpace(long id) {
+    return AlarmMember.newBuilder().setMemberID(id).setAlarm(AlarmType.NOSPACE).build();
   }
 
   private static ResponseHeader header(Call call) {

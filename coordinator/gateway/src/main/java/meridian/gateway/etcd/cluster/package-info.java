@@ -1,3 +1,3 @@
 /// What etcd's clients learn about the cluster ([ClusterService]), and the periodic work behind it:
-/// the list of gateways ([Members]) and the retention of history ([History]).
+/// the list of gateways ([Members]) and their [SpaceAlarm]s.
 package meridian.gateway.etcd.cluster;

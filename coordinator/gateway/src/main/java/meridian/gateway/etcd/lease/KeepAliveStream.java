@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 import meridian.gateway.etcd.call.Call;
 import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.Headers;
-import meridian.gateway.etcd.call.LeaseRequests;
 import meridian.gateway.etcd.call.Requests;
 import meridian.gateway.etcd.call.Responses;
 import meridian.model.Value;
+import meridian.txn.ClientMessage.EtcdReply;
 import meridian.txn.ClientMessage.EtcdRequest;
 
 /// Renews the leases of one stream, and answers in the order of the requests. A client renews all
@@ -83,15 +83,14 @@ final class KeepAliveStream implements Requests<LeaseKeepAliveRequest> {
   }
 
   private void renew(List<Long> ids) {
-    long revision = call.database().revisions().recent();
     var request = new EtcdRequest(0, EtcdRequest.Action.RENEW, ids, 0, Value.EMPTY);
-    List<Long> seconds = LeaseRequests.run(call, request).seconds();
+    EtcdReply reply = call.renew(request);
     for (int i = 0; i < ids.size(); i++) {
       out.send(
           LeaseKeepAliveResponse.newBuilder()
-              .setHeader(Headers.at(revision))
+              .setHeader(Headers.at(reply.revision()))
               .setID(ids.get(i))
-              .setTTL(seconds.get(i))
+              .setTTL(reply.seconds().get(i))
               .build());
     }
   }

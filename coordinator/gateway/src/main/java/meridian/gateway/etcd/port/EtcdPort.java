@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.etcd.call.Methods;
+import meridian.gateway.etcd.cluster.SpaceAlarm;
 import meridian.gateway.http.BrowserPolicy;
 import meridian.gateway.http.CallDurations;
 import meridian.gateway.http.HttpPort;
@@ -29,13 +30,19 @@ public final class EtcdPort implements AutoCloseable {
       MessageBudget budget,
       PortLimits limits,
       Supplier<Optional<String>> whyCutOff,
-      Supplier<Optional<String>> whyNotReady) {}
+      Supplier<Optional<String>> whyNotReady) {
+    public Options alsoNotReadyIf(Supplier<Optional<String>> why) {
+      return new Options(
+          listen, certificates, budget, limits, whyCutOff, () -> whyNotReady.get().or(why));
+    }
+  }
 
   /// What the event loops share.
   record Shared(
       Options options,
       Map<String, Route> routes,
       Logins logins,
+      SpaceAlarm alarm,
       HeaderStamp stamp,
       BrowserPolicy browsers,
       Semaphore calls,
@@ -50,13 +57,14 @@ public final class EtcdPort implements AutoCloseable {
   private final HttpPort port;
 
   /// Adds the `Auth` service to the methods. The port does not listen yet.
-  public EtcdPort(Vertx vertx, Options options, Methods methods, Logins logins) {
+  public EtcdPort(Vertx vertx, Options options, Methods methods, Logins logins, SpaceAlarm alarm) {
     logins.register(methods);
     shared =
         new Shared(
             options,
             Route.all(methods),
             logins,
+            alarm,
             new HeaderStamp(),
             new BrowserPolicy(options.listen, List.of(), ""),
             new Semaphore(options.limits.calls()),

@@ -4,12 +4,15 @@ import dev.meridian.etcd.AuthStatusRequest;
 import dev.meridian.etcd.AuthStatusResponse;
 import dev.meridian.etcd.AuthenticateRequest;
 import dev.meridian.etcd.AuthenticateResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import meridian.client.Database;
+import meridian.client.Login;
 import meridian.client.MeridianException;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerConnectionPool.Lease;
@@ -22,11 +25,15 @@ import meridian.model.AccessChange;
 import meridian.model.ErrorReason;
 import meridian.model.EtcdSpace;
 import meridian.model.RefusalDetail;
+import meridian.txn.ClientMessage.EtcdReply;
+import meridian.txn.ClientMessage.EtcdRequest;
 import meridian.txn.ClientMessage.Tickets;
 
 /// Logs callers in to the cluster, and serves etcd's `Auth` service. Thread-safe.
 public final class Logins {
   private static final int LENDERS_MAX = 16;
+  private static final String LOOPBACK = "127.0.0.1";
+  private static final Duration OWN_TIMEOUT = Duration.ofSeconds(5);
 
   private final CallerConnectionPool pool;
   private final KnownTickets tickets = new KnownTickets(() -> System.nanoTime() / 1_000_000);
@@ -36,7 +43,7 @@ public final class Logins {
 
   public Logins(CallerConnectionPool pool) {
     this.pool = pool;
-    remember(new Caller(CallerCredentials.ANONYMOUS, "127.0.0.1"));
+    remember(new Caller(CallerCredentials.ANONYMOUS, LOOPBACK));
   }
 
   void register(Methods methods) {
@@ -130,15 +137,29 @@ public final class Logins {
     return failure.reason() == ErrorReason.UNAUTHENTICATED;
   }
 
-  /// Runs work that no caller has asked for. A gateway has no rights of its own, so it tries the
-  /// connections of its recent callers until one is not denied.
+  /// Renews leases for a caller whose ticket may have expired. etcd's keep-alives need no token, so
+  /// some clients never log in again for them.
+  EtcdReply renewForFormerHolder(Caller caller, EtcdRequest renewal) {
+    Login login = caller.credentials().login().orElseThrow();
+    byte[] ticket = (login.user() + ":" + login.password()).getBytes(StandardCharsets.UTF_8);
+    try {
+      return withOwnConnection(database -> database.send(renewal.withData(ticket)))
+          .orElseThrow(EtcdError.INVALID_AUTH_TOKEN::exception);
+    } catch (MeridianException failure) {
+      throw failure.errorReason() == ErrorReason.NOT_FOUND
+          ? EtcdError.INVALID_AUTH_TOKEN.exception()
+          : failure;
+    }
+  }
+
+  /// Runs work on the gateway's own behalf. A cluster with users recognizes a gateway only by its
+  /// certificate, so one that has none borrows the connection of a recent caller.
   ///
-  /// @return false if none has the rights
-  public boolean borrow(Consumer<Database> work) {
+  /// @return empty if no connection has the rights
+  public <T> Optional<T> withOwnConnection(Function<Database, T> work) {
     for (Caller lender : lenders()) {
       try (Lease lease = pool.lease(lender.credentials(), lender.address())) {
-        work.accept(lease.database().newSession());
-        return true;
+        return Optional.of(run(work, lease));
       } catch (LoginFailure failure) {
         if (!isRejection(failure)) {
           throw failure;
@@ -152,11 +173,26 @@ public final class Logins {
         }
       }
     }
-    return false;
+    return Optional.empty();
+  }
+
+  private static <T> T run(Function<Database, T> work, Lease lease) {
+    try {
+      return work.apply(lease.database().newSession().withTimeout(OWN_TIMEOUT));
+    } catch (MeridianException failure) {
+      if (failure.errorReason() == ErrorReason.UNAUTHENTICATED) {
+        lease.invalidate();
+      }
+      throw failure;
+    }
   }
 
   private synchronized List<Caller> lenders() {
-    return List.copyOf(lenders.sequencedValues().reversed());
+    var own = new Caller(pool.own(), LOOPBACK);
+    if (own.credentials().equals(CallerCredentials.ANONYMOUS)) {
+      return List.copyOf(lenders.sequencedValues().reversed());
+    }
+    return List.of(own);
   }
 
   private synchronized void remember(Caller caller) {

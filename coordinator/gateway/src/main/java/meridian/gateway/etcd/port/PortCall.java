@@ -18,8 +18,11 @@ import meridian.gateway.etcd.call.Call;
 import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Responses;
+import meridian.gateway.etcd.cluster.SpaceAlarm;
 import meridian.gateway.http.CallMemoryBudget;
 import meridian.gateway.http.PortLoop;
+import meridian.txn.ClientMessage.EtcdReply;
+import meridian.txn.ClientMessage.EtcdRequest;
 
 /// A call over the network. It holds the caller's connection and memory until the status has left
 /// and no handler runs any longer.
@@ -35,6 +38,8 @@ final class PortCall implements Call, Responses<Message> {
   private final CallMemoryBudget memory;
   private final ResponseQueue queue;
   private final Promise<Boolean> released = Promise.promise();
+  private final SpaceAlarm alarm;
+  private volatile boolean isTicketOutdated;
 
   // Confined to the event loop.
   private int runningHandlers;
@@ -56,6 +61,7 @@ final class PortCall implements Call, Responses<Message> {
     this.caller = Caller.of(request);
     this.logins = shared.logins();
     this.stamp = shared.stamp();
+    this.alarm = shared.alarm();
     this.memory = new CallMemoryBudget(shared.options().budget());
     this.queue = new ResponseQueue(request, loop, format, this::onLeft, this::onFinished);
   }
@@ -108,6 +114,29 @@ final class PortCall implements Call, Responses<Message> {
       session().ifPresent(stamp::learnCluster);
     }
     return session().orElseThrow(EtcdError.STOPPED::exception);
+  }
+
+  @Override
+  public EtcdReply renew(EtcdRequest renewal) {
+    return hasOutdatedTicket()
+        ? logins.renewForFormerHolder(caller, renewal)
+        : Call.super.renew(renewal);
+  }
+
+  /// Logs in, unless the caller's ticket is no longer accepted.
+  boolean hasOutdatedTicket() {
+    try {
+      if (!isTicketOutdated) {
+        var _ = database();
+      }
+    } catch (RuntimeException failure) {
+      EtcdException why = EtcdException.of(failure);
+      if (!why.is(EtcdError.INVALID_AUTH_TOKEN) || !caller.hasTicket()) {
+        throw why;
+      }
+      isTicketOutdated = true;
+    }
+    return isTicketOutdated;
   }
 
   private synchronized Optional<Database> session() {
@@ -239,6 +268,7 @@ final class PortCall implements Call, Responses<Message> {
   }
 
   private void end(Optional<EtcdException> failure) {
+    failure.filter(why -> why.is(EtcdError.NO_SPACE)).ifPresent(_ -> alarm.raise());
     boolean isLoggedOut = failure.filter(why -> why.is(EtcdError.INVALID_AUTH_TOKEN)).isPresent();
     boolean lacksName = isLoggedOut && caller.credentials().login().isEmpty();
     onLoop(

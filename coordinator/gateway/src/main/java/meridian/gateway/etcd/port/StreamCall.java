@@ -1,6 +1,7 @@
 package meridian.gateway.etcd.port;
 
 import com.google.protobuf.Message;
+import dev.meridian.etcd.LeaseKeepAliveRequest;
 import dev.meridian.etcd.WatchRequest;
 import dev.meridian.etcd.WatchResponse;
 import io.vertx.core.Future;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.etcd.call.EtcdError;
-import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.etcd.call.Requests;
 import meridian.gateway.http.CallMemoryBudget;
@@ -114,31 +114,28 @@ final class StreamCall {
   /// Like etcd, answers the creation of a watch with an expired token by cancelling that watch.
   /// jetcd logs in again only then, and not after a failure of the stream.
   private boolean refusesWatch(Message request) {
-    if (!(request instanceof WatchRequest watch && watch.hasCreateRequest())) {
-      return false;
+    boolean refuses =
+        request instanceof WatchRequest watch
+            && watch.hasCreateRequest()
+            && call.hasOutdatedTicket();
+    if (refuses) {
+      call.send(
+          WatchResponse.newBuilder()
+              .setWatchId(-1)
+              .setCreated(true)
+              .setCanceled(true)
+              .setCancelReason(
+                  "rpc error: code = Unauthenticated desc = " + EtcdError.INVALID_AUTH_TOKEN.text())
+              .build());
     }
-    try {
-      var _ = call.database();
-      return false;
-    } catch (RuntimeException failure) {
-      EtcdException why = EtcdException.of(failure);
-      if (why.is(EtcdError.INVALID_AUTH_TOKEN) && call.caller().hasTicket()) {
-        call.send(
-            WatchResponse.newBuilder()
-                .setWatchId(-1)
-                .setCreated(true)
-                .setCanceled(true)
-                .setCancelReason("rpc error: code = Unauthenticated desc = " + why.text())
-                .build());
-        return true;
-      }
-      throw why;
-    }
+    return refuses;
   }
 
   private Requests<Message> requests() {
     if (opened.isEmpty()) {
-      var _ = call.database(); // The handler's callbacks must not wait for a login.
+      if (!(handler.requestType() instanceof LeaseKeepAliveRequest)) {
+        var _ = call.database(); // The handler's callbacks must not wait for a login.
+      }
       opened = Optional.of(handler.open().apply(call, call));
     }
     return opened.get();

@@ -38,6 +38,7 @@ import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.etcd.call.Requests;
 import meridian.gateway.etcd.call.Responses;
+import meridian.gateway.etcd.cluster.SpaceAlarm;
 import meridian.gateway.http.PortLimits;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.NodeServer;
@@ -114,7 +115,9 @@ class EtcdPortTest {
             LIMITS,
             () -> whyCutOff,
             () -> whyCutOff);
-    port = new EtcdPort(vertx, options, methods, new Logins(callers));
+    port =
+        new EtcdPort(
+            vertx, options, methods, new Logins(callers), new SpaceAlarm(System::nanoTime));
     number = port.listen();
     client = new TestClient(vertx, number);
   }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import meridian.client.Database;
 import meridian.client.From;
 import meridian.client.PermanentException;
@@ -23,6 +24,7 @@ import meridian.model.ErrorReason;
 import meridian.model.EtcdLeaseRows;
 import meridian.model.EtcdSpace;
 import meridian.model.KeyRange;
+import meridian.model.Value;
 import meridian.server.etcd.History;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,11 +35,15 @@ import org.junit.jupiter.api.io.TempDir;
 class PassingTimeTest {
   @Test
   void aClockJumpEndsNeitherALeaseNorTheHistory(@TempDir Path folder) throws Exception {
-    try (var etcd = new TestEtcd(folder, 1)) {
+    try (var etcd = new TestEtcd(folder, 0)) {
       Database db = etcd.server().node().server().reaper();
+      // The horizon can only move to a sample before the feed, and a shard that applies commits
+      // takes one each second.
+      LongSupplier commit = () -> db.withReservedKeys().put(EtcdSpace.MARK, Value.EMPTY).millis();
+      long firstMillis = commit.getAsLong();
+      await(() -> commit.getAsLong() > firstMillis + 1_000);
+      etcd.addGateway();
       await(() -> db.feeds().find(History.FEED).isPresent());
-      // The horizon stops at a sampled commit before the feed, here the gateway's registration.
-      Thread.sleep(2_000);
       TestClient client = etcd.connect(0);
       var grant = LeaseGrantRequest.newBuilder().setID(1).setTTL(300).build();
       client.call("Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());

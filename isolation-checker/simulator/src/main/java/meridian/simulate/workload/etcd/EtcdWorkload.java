@@ -10,6 +10,7 @@ import meridian.model.Key;
 import meridian.simulate.cluster.SimulatedCluster;
 import meridian.simulate.kernel.EventCounters;
 import meridian.simulate.kernel.SeededRandom;
+import meridian.simulate.oracle.EtcdOracle;
 import meridian.simulate.workload.ClientTask;
 import meridian.simulate.workload.Workload;
 import meridian.txn.Session;
@@ -22,16 +23,26 @@ public final class EtcdWorkload implements Workload {
   public static final String READS = "etcd reads";
   public static final String EVENTS = "etcd events";
   public static final String PROGRESS = "etcd progress answers";
+  public static final String REVOCATIONS = "etcd revocations by servers";
+  public static final String EXPIRIES = "etcd leases that have expired";
 
   private static final char LAST_KEY = 'p';
   private static final int CALLERS = 2;
 
   private final long thinkMicrosMax;
+  private final boolean hasControlPlane;
   private long values;
 
   /// @param thinkMicrosMax the longest pause of a plain client. A gateway's callers share that rate
-  public EtcdWorkload(long thinkMicrosMax) {
+  /// @param hasControlPlane whether the servers answer requests on leases and members
+  public EtcdWorkload(long thinkMicrosMax, boolean hasControlPlane) {
+    this.hasControlPlane = hasControlPlane;
     this.thinkMicrosMax = CALLERS * thinkMicrosMax;
+  }
+
+  /// Without a control plane, no lease expires.
+  boolean usesLeases(long seed) {
+    return hasControlPlane || seed % 3 == 0;
   }
 
   long thinkMicrosMax() {
@@ -45,7 +56,13 @@ public final class EtcdWorkload implements Workload {
 
   @Override
   public List<ClientTask> tasks(Session session, SimulatedCluster cluster, SeededRandom chance) {
-    var gateway = new SimEtcdGateway(session, chance.split("leases"));
+    Optional<String> user =
+        Optional.of(EtcdOracle.USER.name())
+            .filter(_ -> hasControlPlane && chance.split("login").percent(70));
+    var gateway = new SimEtcdGateway(session, user, chance.split("leases"));
+    if (hasControlPlane) {
+      gateway.repeat(gateway::announce);
+    }
     for (int i = 0; i < CALLERS; i++) {
       gateway.repeat(new KeyValueCaller(this, gateway, cluster, chance.split("caller " + i))::step);
     }

@@ -15,6 +15,7 @@ import dev.meridian.etcd.KeyValue;
 import dev.meridian.etcd.LeaseGrantRequest;
 import dev.meridian.etcd.LeaseGrantResponse;
 import dev.meridian.etcd.LeaseRevokeRequest;
+import dev.meridian.etcd.LeaseRevokeResponse;
 import dev.meridian.etcd.PutRequest;
 import dev.meridian.etcd.PutResponse;
 import dev.meridian.etcd.RangeRequest;
@@ -39,10 +40,12 @@ import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.EtcdOracle;
 
 /// A client of etcd that reads, writes and compacts, usually one request at a time. Some of its
-/// keys have leases, which it revokes or lets expire.
+/// keys have leases, which it renews, revokes or lets expire.
 final class KeyValueCaller {
   private static final List<EtcdError> FAULTS =
       List.of(EtcdError.TIMED_OUT, EtcdError.TOO_MANY_REQUESTS);
+
+  private static final long TTL_SECONDS = 2;
 
   private final EtcdWorkload workload;
   private final SimEtcdGateway gateway;
@@ -60,6 +63,9 @@ final class KeyValueCaller {
 
   private long lease;
 
+  /// The start of the lease's grant, or of its latest renewal.
+  private EtcdOracle.Start renewed;
+
   KeyValueCaller(
       EtcdWorkload workload,
       SimEtcdGateway gateway,
@@ -68,10 +74,11 @@ final class KeyValueCaller {
     this.workload = workload;
     this.gateway = gateway;
     this.oracle = cluster.oracles().etcd();
+    this.renewed = oracle.start();
     this.tally = cluster.world().tally();
     this.chance = chance;
     this.thinkMicrosMax = workload.thinkMicrosMax();
-    this.usesLeases = cluster.world().seed() % 3 == 0;
+    this.usesLeases = workload.usesLeases(cluster.world().seed());
   }
 
   void step() {
@@ -86,12 +93,14 @@ final class KeyValueCaller {
       startPut(somePut(key(someLetter(chance))).setLease(chance.flip() ? lease : 0)).run();
     } else if (kind < 65) {
       burst();
-    } else if (kind < 88) {
+    } else if (kind < 84) {
       transact();
-    } else if (kind < 94) {
+    } else if (kind < 90) {
       delete();
-    } else if (kind < 96) {
+    } else if (kind < 92) {
       compact();
+    } else if (lease != 0 && kind < 95) {
+      renew();
     } else if (usesLeases) {
       changeLease();
     }
@@ -151,7 +160,7 @@ final class KeyValueCaller {
 
   private Runnable startPut(PutRequest.Builder request) {
     EtcdOracle.Start began = oracle.start();
-    var answer = start("KV/Put", request, PutResponse.class, Stream.of(EtcdError.LEASE_NOT_FOUND));
+    var answer = start("KV/Put", request, PutResponse.class, leaseErrors());
     return () -> answer.get().ifPresent(response -> onPut(began, request, response));
   }
 
@@ -219,13 +228,44 @@ final class KeyValueCaller {
             });
   }
 
+  private Stream<EtcdError> leaseErrors() {
+    return gateway.hasLogin()
+        ? Stream.of(EtcdError.LEASE_NOT_FOUND, EtcdError.PERMISSION_DENIED)
+        : Stream.of(EtcdError.LEASE_NOT_FOUND);
+  }
+
+  /// Sometimes waits until the lease is about to expire, or has.
+  private void renew() {
+    gateway.await(chance.percent(20) ? chance.between(1_500_000, 4_000_000) : 1, () -> false);
+    EtcdOracle.Start began = oracle.start();
+    try {
+      if (gateway.renew(lease, Duration.ofSeconds(3)) > 0) {
+        renewed = began;
+      } else {
+        tally.count(EtcdWorkload.EXPIRIES);
+        oracle.expired(renewed, TTL_SECONDS);
+        lease = 0;
+      }
+    } catch (EtcdException failure) {
+      Invariant.check(
+          FAULTS.stream().anyMatch(failure::is), "no fault explains: %s", failure.text());
+    }
+  }
+
   private void changeLease() {
     if (lease != 0 && chance.flip()) {
       var request = LeaseRevokeRequest.newBuilder().setID(lease);
-      var _ =
-          send("Lease/LeaseRevoke", request, Message.class, Stream.of(EtcdError.LEASE_NOT_FOUND));
+      EtcdOracle.Start began = oracle.start();
+      send("Lease/LeaseRevoke", request, LeaseRevokeResponse.class, leaseErrors())
+          .filter(_ -> gateway.hasLogin())
+          .ifPresent(
+              response -> {
+                tally.count(EtcdWorkload.REVOCATIONS);
+                oracle.revoked(began, response.getHeader().getRevision());
+              });
     }
-    var request = LeaseGrantRequest.newBuilder().setTTL(2);
+    var request = LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS);
+    renewed = oracle.start();
     lease =
         send("Lease/LeaseGrant", request, LeaseGrantResponse.class, Stream.empty())
             .map(LeaseGrantResponse::getID)

@@ -20,12 +20,16 @@ import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Methods;
 import meridian.gateway.etcd.call.Requests;
 import meridian.gateway.etcd.call.Responses;
+import meridian.gateway.etcd.cluster.Members;
+import meridian.gateway.etcd.cluster.SpaceAlarm;
 import meridian.gateway.etcd.kv.KeyValueService;
 import meridian.gateway.etcd.lease.LeaseService;
 import meridian.gateway.etcd.watch.WatchService;
 import meridian.revision.RevisionUnavailable;
+import meridian.server.etcd.GatewayPresence;
 import meridian.simulate.cluster.ApplicationThread;
 import meridian.simulate.workload.ClientTask;
+import meridian.txn.ClientMessage.EtcdRequest;
 import meridian.txn.Session;
 
 /// A gateway without its port: the production services on one connection, which all its threads
@@ -33,13 +37,15 @@ import meridian.txn.Session;
 final class SimEtcdGateway implements ClientTask, SessionHost {
   private static final long TICK_MICROS = 1_000_000;
 
-  /// One call of a caller without a login.
+  /// One call of a caller.
   static final class SimCall implements Call {
     private final Database database;
+    private final Optional<String> user;
     private final List<Runnable> whenEnded = new ArrayList<>();
     private boolean hasEnded;
 
-    private SimCall(Database database) {
+    private SimCall(Database database, Optional<String> user) {
+      this.user = user;
       this.database = database;
     }
 
@@ -56,7 +62,7 @@ final class SimEtcdGateway implements ClientTask, SessionHost {
 
     @Override
     public Optional<String> user() {
-      return Optional.empty();
+      return user;
     }
 
     @Override
@@ -78,6 +84,8 @@ final class SimEtcdGateway implements ClientTask, SessionHost {
 
   private final Session session;
   private final Database connection;
+  private final Optional<String> user;
+  private final Members members = new Members(new SpaceAlarm(() -> 0));
   private final Methods methods = new Methods();
   private final WatchService watches;
   private final List<Runnable> callers = new ArrayList<>();
@@ -89,7 +97,10 @@ final class SimEtcdGateway implements ClientTask, SessionHost {
   private long nowMicros;
   private long tickMicros;
 
-  SimEtcdGateway(Session session, RandomGenerator chance) {
+  /// @param user the login of all callers. Servers work on the leases of a caller who has one
+  SimEtcdGateway(Session session, Optional<String> user, RandomGenerator chance) {
+    this.user = user;
+    members.advertise("http://gateway" + chance.nextLong());
     this.session = session;
     this.connection = Meridian.over(this, Options.defaults());
     this.watches = new WatchService(unstarted::add, () -> nowMicros);
@@ -109,7 +120,35 @@ final class SimEtcdGateway implements ClientTask, SessionHost {
   }
 
   SimCall begin(Duration timeout) {
-    return new SimCall(connection.newSession().withTimeout(timeout));
+    return new SimCall(connection.newSession().withTimeout(timeout), user);
+  }
+
+  boolean hasLogin() {
+    return user.isPresent();
+  }
+
+  /// Keeps the lease clock running (rule X38).
+  void announce() {
+    try {
+      var _ = members.renew(connection.newSession().withTimeout(Duration.ofSeconds(3)));
+    } catch (MeridianException notNow) {
+      // The next announcement follows.
+    }
+    await(GatewayPresence.ANNOUNCEMENT_PERIOD.toNanos() / 1_000, () -> false);
+  }
+
+  /// Returns the renewed lease's time to live, or 0 if it has ended.
+  ///
+  /// @throws EtcdException if the call fails
+  long renew(long lease, Duration timeout) {
+    try {
+      return begin(timeout)
+          .renew(EtcdRequest.of(EtcdRequest.Action.RENEW, lease))
+          .seconds()
+          .getFirst();
+    } catch (MeridianException failure) {
+      throw EtcdException.of(failure);
+    }
   }
 
   /// Starts a call with one response if it needs no thread, and returns what finishes the call.
