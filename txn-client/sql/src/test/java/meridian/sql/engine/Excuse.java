@@ -24,7 +24,9 @@ enum Excuse {
   /// The rows describe Meridian's own storage, plans or internal objects.
   STORAGE,
   /// It names a constraint that only implements a foreign key in PostgreSQL.
-  INTERNAL_NAME;
+  INTERNAL_NAME,
+  /// It has the syntax of a later release of PostgreSQL.
+  LATER_RELEASE;
 
   private static final Pattern FRACTION = Pattern.compile("\\d+\\.\\d+");
 
@@ -37,6 +39,7 @@ enum Excuse {
       case EITHER_ERROR -> expected.isError() && actual.isError() && !actual.isDefect();
       case EVALUATION -> !actual.isDefect() && (expected.isError() || actual.isError());
       case INTERNAL_NAME -> expected.isError() && actual.header().equals("ERROR 42704");
+      case LATER_RELEASE -> expected.header().equals("ERROR 42601") && !actual.isError();
       case STORAGE -> hasSameColumns;
     };
   }
