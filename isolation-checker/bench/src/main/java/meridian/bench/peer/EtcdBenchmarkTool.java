@@ -36,11 +36,17 @@ public final class EtcdBenchmarkTool {
   /// Runs the load for about a period, and returns its requests per second.
   public double measure(Duration time)
       throws BenchmarkException, IOException, InterruptedException {
-    if (perSecond == 0) {
-      send(20L * clients);
-    }
-    send(Math.max(clients, (long) (perSecond * time.toMillis() / 1_000)));
-    return perSecond;
+    long sent = 0;
+    double seconds = 0;
+    double wantedSeconds = time.toMillis() / 1e3;
+    // A store that is still warming up ends the first runs early.
+    do {
+      long requests = Math.max(20L * clients, (long) (perSecond * (wantedSeconds - seconds)));
+      send(requests);
+      sent += requests;
+      seconds += requests / perSecond;
+    } while (seconds < 0.8 * wantedSeconds);
+    return sent / seconds;
   }
 
   public void send(long requests) throws BenchmarkException, IOException, InterruptedException {
