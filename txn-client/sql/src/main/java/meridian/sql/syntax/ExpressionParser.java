@@ -28,7 +28,9 @@ final class ExpressionParser {
   private static final Set<String> MATCHES = Token.words("BETWEEN IN LIKE ILIKE SIMILAR");
   private static final Set<String> PUNCTUATION = Token.words("( ) [ ] { } , ; . : :: := =>");
   private static final Set<String> QUANTIFIERS = Token.words("ANY SOME ALL");
-  private static final Set<String> AFTER_LABEL = Token.words(", ) FROM WHERE UNION");
+  private static final Set<String> AFTER_LABEL =
+      Token.words(
+          ", ; ) INTO FROM WHERE GROUP HAVING WINDOW UNION INTERSECT EXCEPT ORDER LIMIT OFFSET FETCH FOR");
   private static final Set<String> COLLATIONS = Token.words("default C POSIX ucs_basic");
 
   private final Tokens in;

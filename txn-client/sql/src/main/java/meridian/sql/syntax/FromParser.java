@@ -7,6 +7,8 @@ import java.util.Set;
 
 /// Parses the items of a FROM clause.
 record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) {
+  private static final Set<String> NOT_FUNCTIONS = Token.words("ARRAY EXISTS GROUPING ROW");
+
   private static final Set<String> JOINS = Token.words("JOIN INNER LEFT RIGHT FULL CROSS NATURAL");
 
   From joined() {
@@ -82,11 +84,14 @@ record FromParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
 
   /// In FROM, a call ends at its parenthesis, so `over` or `filter` after it can only be an alias.
   private Expr call() {
+    if (in.peek().isAny(NOT_FUNCTIONS)) {
+      throw in.unexpected();
+    }
     boolean isOrdinary =
         in.peek(1).is(".") || (in.peek(1).is("(") && CallParser.isOrdinary(in.peek()));
     return isOrdinary
         ? new CallParser(in, expressions, queries).withoutClauses()
-        : expressions.operand();
+        : new OperandParser(in, expressions, queries).primary();
   }
 
   static List<String> tableName(Tokens in) {

@@ -20,7 +20,7 @@ record OperandParser(Tokens in, ExpressionParser expressions, QueryParser querie
     return operand;
   }
 
-  private Expr primary() {
+  Expr primary() {
     int at = in.offset();
     return switch (in.peek().category()) {
       case STRING, BYTES, NUMBER -> new Expr.Literal(at, in.next());

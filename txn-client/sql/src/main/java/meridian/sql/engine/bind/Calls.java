@@ -87,7 +87,9 @@ record Calls(ScalarBinder scalars) {
             () -> Overloads.best(Kind.FUNCTION, call.name(), candidates, arguments.types()));
     Overloads.requireUnique(chosen, all, arguments.types());
     var _ = new CitextLookup(scalars.binder()).requireVisible(call.qualifier(), chosen);
-    return castFunction(chosen, arguments).orElseGet(() -> complete(call, chosen, arguments));
+    Optional<Scalar> cast = castFunction(chosen, arguments);
+    cast.ifPresent(_ -> requireNoClauses(call));
+    return cast.orElseGet(() -> complete(call, chosen, arguments));
   }
 
   /// Binds a call that would fail in PostgreSQL 15, as the later releases do.
@@ -123,6 +125,13 @@ record Calls(ScalarBinder scalars) {
     }
     Candidate chosen = Overloads.best(Kind.FUNCTION, name, candidates, arguments.types());
     return Optional.of(complete(new Expr.Call(0, name, List.of()), chosen, arguments));
+  }
+
+  private static void requireNoClauses(Expr.Call call) {
+    if (isStar(call) || !call.clauses().equals(Expr.Clauses.NONE)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "%s is not an aggregate or window function", call.name());
+    }
   }
 
   static boolean isStar(Expr.Call call) {
@@ -314,10 +323,7 @@ record Calls(ScalarBinder scalars) {
     if (body instanceof Body.Aggregate || body instanceof Body.Window) {
       return new Aggregates(scalars).bind(written, call, arguments.values());
     }
-    if (isStar(written) || !written.clauses().equals(Expr.Clauses.NONE)) {
-      throw SqlState.WRONG_OBJECT_TYPE.error(
-          "%s is not an aggregate or window function", written.name());
-    }
+    requireNoClauses(written);
     if (body instanceof Body.Procedure && !written.equals(scalars.binder().called)) {
       throw SqlState.WRONG_OBJECT_TYPE
           .error("%s is a procedure", written.name())

@@ -93,6 +93,13 @@ record Coercions(Context context, Parameters parameters, Observer observer) {
   record Unified(List<Scalar> values, Type<?> type, int modifier) {}
 
   Unified unify(List<Scalar> values, String construct) {
+    Unified unified = unifyColumn(values, construct);
+    return new Unified(
+        unified.values(), RecordType.withoutAnonymousFields(unified.type()), unified.modifier());
+  }
+
+  /// Unifies a column of a set operation, which alone keeps the fields of a `record`.
+  Unified unifyColumn(List<Scalar> values, String construct) {
     Type<?> type = commonType(values, construct);
     List<Scalar> converted = Scalar.map(values, value -> implicit(value, type));
     Collations.requireAgreement(converted);

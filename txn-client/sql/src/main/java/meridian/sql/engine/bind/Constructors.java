@@ -74,10 +74,11 @@ record Constructors(ScalarBinder scalars) {
   /// The result is the first operand, as the operator has converted it.
   private static Scalar nullIf(Call equality) {
     Scalar first = local(0, equality.arguments().getFirst());
-    List<Scalar> results = List.of(new Constant(first.type(), first.modifier(), null), first);
+    Type<?> type = RecordType.withoutAnonymousFields(first.type());
+    List<Scalar> results = List.of(new Constant(type, first.modifier(), null), first);
     return new Scalar.Let(
         equality.arguments(),
-        new Scalar.Case(List.of(overLocals(equality)), results, first.type(), first.modifier()));
+        new Scalar.Case(List.of(overLocals(equality)), results, type, first.modifier()));
   }
 
   static Local local(int index, Scalar value) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.PseudoType;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 
@@ -69,13 +70,15 @@ record Polymorphism(Optional<Type<?>> element, Type<?> compatible) {
       return declared;
     }
     if (declared.equals(ANYCOMPATIBLE) || declared.equals(ANYCOMPATIBLEARRAY)) {
-      return declared.equals(ANYCOMPATIBLE) ? compatible : compatible.array();
+      return declared.equals(ANYCOMPATIBLE)
+          ? RecordType.withoutAnonymousFields(compatible)
+          : compatible.array();
     }
     Type<?> actual =
         element.orElseThrow(
             () ->
                 SqlState.DATATYPE_MISMATCH.error(
                     "could not determine polymorphic type because input has type unknown"));
-    return declared.equals(ANYARRAY) ? actual.array() : actual;
+    return declared.equals(ANYARRAY) ? actual.array() : RecordType.withoutAnonymousFields(actual);
   }
 }

@@ -164,7 +164,7 @@ record QueryBinder(Binder binder) {
     var rightValues = new ArrayList<Scalar>();
     for (int i = 0; i < left.outputs().size(); i++) {
       Coercions.Unified unified =
-          binder.coercions.unify(
+          binder.coercions.unifyColumn(
               List.of(left.outputs().get(i).value(), right.outputs().get(i).value()),
               operation.operator());
       columns.add(binder.newColumn(unified));

@@ -27,6 +27,7 @@ import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
@@ -258,7 +259,7 @@ record ScalarBinder(Binder binder, Scope scope) {
       throw SqlState.SYNTAX_ERROR.error("subquery must return only one column");
     }
     Scalar value = rows.columns().getFirst();
-    Type<?> type = value.type();
+    Type<?> type = RecordType.withoutAnonymousFields(value.type());
     if (keyword.isEmpty()) {
       return new Scalar.Subquery(Use.SINGLE, rows, value, type);
     }

@@ -172,7 +172,9 @@ record Selections(ScalarBinder scalars) {
         .or(() -> new Calls(scalars).asAttribute(member.name(), row))
         .orElseThrow(
             () ->
-                (row.type().base() instanceof RecordType
+                (row.type().base() instanceof RecordType record
+                            && (record.fields().isPresent()
+                                || !(member.operand() instanceof Expr.Name))
                         ? SqlState.UNDEFINED_COLUMN
                         : SqlState.WRONG_OBJECT_TYPE)
                     .error("column \"%s\" not found in data type %s", member.name(), row.type()));
@@ -203,7 +205,10 @@ record Selections(ScalarBinder scalars) {
     return new Output(
         field.name(),
         new Call(
-            Forms.FIELD, List.of(row, Scalars.integer(index)), field.type(), field.modifier()));
+            Forms.FIELD,
+            List.of(row, Scalars.integer(index)),
+            RecordType.withoutAnonymousFields(field.type()),
+            field.modifier()));
   }
 
   /// Binds an item of a select list or of RETURNING.

@@ -101,7 +101,15 @@ final class AggregateFunctions {
     rows.function(name, FLOAT8, type)
         .aggregatesSorted(
             type.erased(),
-            () -> new Collected<>((values, call) -> at(percentile, values, call.value(0))));
+            () ->
+                new Collected<>((values, call) -> at(percentile, values, call.value(0))) {
+                  // PostgreSQL checks a single share even if there are no values.
+                  @Override
+                  public @Nullable Object result(Call call) {
+                    checkShare(call.value(0));
+                    return super.result(call);
+                  }
+                });
     rows.function(name, FLOAT8.array(), type)
         .aggregatesSorted(
             array,
@@ -113,14 +121,15 @@ final class AggregateFunctions {
 
   private static @Nullable Object at(
       Percentile percentile, List<@Nullable Object> sorted, @Nullable Object share) {
-    if (!(share instanceof Double fraction)) {
-      return null;
-    }
-    if (!(fraction >= 0 && fraction <= 1)) {
+    checkShare(share);
+    return share instanceof Double fraction ? percentile.of(sorted, fraction) : null;
+  }
+
+  private static void checkShare(@Nullable Object share) {
+    if (share instanceof Double fraction && !(fraction >= 0 && fraction <= 1)) {
       throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error(
           "percentile value %s is not between 0 and 1", fraction);
     }
-    return percentile.of(sorted, fraction);
   }
 
   private static Object interpolatedInterval(List<@Nullable Object> sorted, double share) {
@@ -194,7 +203,7 @@ final class AggregateFunctions {
   }
 
   /// Keeps the last argument of each row. The result of no rows is NULL.
-  private static final class Collected<R> implements Accumulator<R> {
+  private static class Collected<R> implements Accumulator<R> {
     private final Finish<R> finish;
     private final List<@Nullable Object> values = new ArrayList<>();
 

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
@@ -35,8 +36,14 @@ final class JsonReader {
                   .build())
           .build();
 
-  private static final Pattern STRING_PART =
-      Pattern.compile("(?:[^\\\\\\x00-\\x1f]|\\\\[\\\\/bfnrt]|\\\\u\\p{XDigit}{4})*+");
+  private static final String STRING_START =
+      "\"(?:[^\"\\\\\\x00-\\x1f]|\\\\[\"\\\\/bfnrt]|\\\\u(?!0000)\\p{XDigit}{4})*+";
+
+  /// Matches valid tokens, and then a string up to the escape of the character zero.
+  private static final Pattern UP_TO_ZERO =
+      Pattern.compile(
+          "(?:[ \\t\\n\\r\\[\\]{}:,]|%1$s\"|(?:true|false|null|%2$s)(?![\\w.]))*+(%1$s)\\\\u0000"
+              .formatted(STRING_START, "-?(?:0|[1-9]\\d*)(?:\\.\\d+)?(?:[eE][-+]?\\d+)?"));
 
   private final String text;
   private final JsonParser parser;
@@ -52,13 +59,8 @@ final class JsonReader {
         text,
         JsonReader::tree,
         offset -> {
-          int zero = text.indexOf("\\u0000");
-          int quote = text.lastIndexOf('"', zero);
-          boolean opensString =
-              text.chars().limit(quote + 1).filter(c -> c == '"').count() % 2 == 1;
-          return opensString
-                  && quote <= offset
-                  && STRING_PART.matcher(text).region(quote + 1, zero).matches()
+          Matcher zero = UP_TO_ZERO.matcher(text);
+          return zero.lookingAt() && zero.start(1) <= offset
               ? untranslatable()
               : unexpected(offset);
         });

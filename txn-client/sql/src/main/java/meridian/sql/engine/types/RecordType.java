@@ -52,6 +52,12 @@ public final class RecordType extends Type<RecordValue> {
     return ancestors.contains(other.oid());
   }
 
+  /// Returns the type of a value that has passed through a subquery, a choice or a function, after
+  /// which PostgreSQL no longer knows the fields of a `record`.
+  public static Type<?> withoutAnonymousFields(Type<?> type) {
+    return type.equals(RECORD) ? RECORD : type;
+  }
+
   /// The fields, if they are known before a value is.
   public Optional<List<Field>> fields() {
     return fields;
