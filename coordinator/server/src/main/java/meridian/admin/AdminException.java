@@ -4,10 +4,11 @@ import java.net.http.HttpHeaders;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.ErrorReason;
+import meridian.wire.ClientFrame;
 
 /// A failed admin request. The reason travels in [#HEADER], and the message in the body.
 public final class AdminException extends Exception {
-  public static final String HEADER = "meridian-error-reason";
+  public static final String HEADER = ClientFrame.REASON_HEADER;
 
   /// The header that tells a missing health token from a missing login, and its value for the
   /// token.

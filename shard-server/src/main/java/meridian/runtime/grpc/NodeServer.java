@@ -25,6 +25,7 @@ import meridian.client.Database;
 import meridian.client.grpc.Dialling;
 import meridian.identity.Gatekeeper;
 import meridian.identity.UpgradeState;
+import meridian.model.ErrorReason;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -168,7 +169,7 @@ public final class NodeServer {
   private final LocalTransport reaperClient;
   private final Optional<TlsPort> tls;
   private final HttpServer server;
-  private volatile Predicate<HttpServerRequest> operators = request -> false;
+  private volatile Predicate<HttpServerRequest> operators = this::refuseWhileStarting;
   private volatile Optional<Outbox> envelopes = Optional.empty();
 
   /// Creates a minimal Vert.x instance for nodes, with epoll where available.
@@ -424,6 +425,20 @@ public final class NodeServer {
   /// gRPC.
   public void operators(Predicate<HttpServerRequest> answers) {
     operators = answers;
+  }
+
+  /// The port listens before [#operators] is called. gRPC's refusal would tell an operator's
+  /// command that the address is wrong, and the command would not wait.
+  private boolean refuseWhileStarting(HttpServerRequest request) {
+    if (String.valueOf(request.getHeader("content-type")).startsWith("application/grpc")) {
+      return false;
+    }
+    request
+        .response()
+        .setStatusCode(503)
+        .putHeader(ClientFrame.REASON_HEADER, ErrorReason.UNAVAILABLE.name())
+        .end(self() + " is starting\n");
+    return true;
   }
 
   /// Sets the transport for the [Envelope] messages of a federation. They are dropped until it is

@@ -25,6 +25,9 @@ public record ClientFrame(
   /// The response header in which a federated server names its organization.
   public static final String MEMBER_HEADER = "meridian-member";
 
+  /// The response header that names the reason of a failed request to the admin API.
+  public static final String REASON_HEADER = "meridian-error-reason";
+
   /// The protocol version of the stream.
   public static final int PROTOCOL = 1;
 

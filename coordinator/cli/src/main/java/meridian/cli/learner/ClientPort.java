@@ -53,6 +53,7 @@ final class ClientPort implements AutoCloseable {
           join(
               NodeServer.start(
                   vertx, setup, new Reader(reads, lock), Optional.empty(), new Wan(), fatal));
+      server.operators(_ -> false); // A learner has no admin API.
     } catch (CompletionException failure) {
       vertx.close();
       throw failure.getCause() instanceof IOException io ? io : new IOException(failure);

@@ -1,5 +1,7 @@
 package meridian.server.http;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
@@ -9,15 +11,21 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterRequest;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
 import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
 import meridian.identity.NodeIdentity;
+import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.Wan;
@@ -27,13 +35,14 @@ import meridian.storage.Feature;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests a request that reaches an unconnected coordinator before a peer's greeting reveals that
-/// the cluster has users.
+/// Tests requests that reach a starting coordinator: before it serves the API, or before a peer's
+/// greeting reveals that the cluster has users.
 @Tag("slow")
 @Timeout(60)
 class AuthDiscoveryBarrierTest {
@@ -79,6 +88,17 @@ class AuthDiscoveryBarrierTest {
       assertTrue(
           response.headers().firstValue("www-authenticate").isPresent(),
           response + response.body());
+    }
+  }
+
+  @Test
+  void aCommandIsToldToWaitUntilTheClientPortServesTheApi() {
+    var address = new HostPort("127.0.0.1", node.server().port());
+    try (var admin =
+        new AdminClient(address, Optional.empty(), Optional.empty(), Duration.ofSeconds(30))) {
+      var init = new ClusterRequest.Init(false, List.of());
+      var refusal = assertThrows(AdminException.class, () -> admin.send(Routes.INIT, init));
+      assertEquals(ErrorReason.UNAVAILABLE, refusal.reason(), refusal::getMessage);
     }
   }
 
