@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// `meridian torture` as a user runs it.
 @Timeout(180)
@@ -154,22 +154,29 @@ class TortureIT {
     assertGatewayWasKilled();
   }
 
-  /// Together, these runs have every nemesis.
+  /// Together, these runs have every nemesis. A run injects its kinds of faults in order, and exits
+  /// with 2 if a kind of change never succeeds.
   @ParameterizedTest
   @Tag("extended")
-  @ValueSource(
-      strings = {"pause,split,merge,join,replace-disk", "kill,kill-all,partition,clock", "damage"})
-  void theEtcdApiKeepsItsPromisesUnderEachNemesis(String nemeses) throws Exception {
+  @CsvSource({
+    "'pause,split,merge,join,replace-disk', 1",
+    "'kill,kill-all,partition,clock', 4",
+    "damage, 1"
+  })
+  void theEtcdApiKeepsItsPromisesUnderEachNemesis(String nemeses, int kindsOfFaults)
+      throws Exception {
     String said =
         torture(
             0,
             "--gateways",
             "--workload=etcd",
-            "--seconds=25",
+            "--seconds=45",
             "--clients=2",
             "--rate=20",
             "--nemesis=" + nemeses);
     assertHold(said, "etcd");
+    var faults = Pattern.compile("(\\d+) faults?, ").matcher(said);
+    assertTrue(faults.find() && Integer.parseInt(faults.group(1)) >= kindsOfFaults, said);
   }
 
   private static void assertHold(String said, String... workloads) {
