@@ -85,18 +85,25 @@ public final class LeaseRepair {
     return false;
   }
 
-  /// A lease whose deadline is lost gets its whole time to live.
+  /// A lease whose deadline is lost, or refers to a lost clock, gets its whole time to live.
   private static void repairDeadline(Transaction tx, Key row) {
     long id = EtcdLeaseRows.id(row);
     OptionalLong ttl = LeaseStore.number(tx.get(EtcdLeaseRows.state(id)));
     OptionalLong deadline = LeaseStore.number(tx.get(EtcdLeaseRows.deadline(id)));
     if (ttl.isEmpty()) {
       deadline.ifPresent(_ -> tx.delete(EtcdLeaseRows.deadline(id)));
-    } else if (deadline.isEmpty()) {
+    } else if (deadline.isEmpty() || isClockBehind(tx, ttl.getAsLong(), deadline.getAsLong())) {
       LeaseStore.grant(tx, id, ttl.getAsLong(), OptionalLong.empty());
     } else if (tx.get(EtcdLeaseRows.due(deadline.getAsLong(), id)).isEmpty()) {
       tx.put(EtcdLeaseRows.due(deadline.getAsLong(), id), Value.EMPTY);
     }
+  }
+
+  /// Whether the clock lacks the reading from which a deadline was computed. The lease would then
+  /// outlive its time to live by all the time that the clock has lost.
+  private static boolean isClockBehind(Transaction tx, long ttlSeconds, long deadline) {
+    OptionalLong clock = LeaseStore.number(tx.get(EtcdLeaseRows.CLOCK));
+    return clock.isEmpty() || EtcdLeaseRows.deadlineAfter(clock.getAsLong(), ttlSeconds) < deadline;
   }
 
   private static void repairDue(Transaction tx, Key row) {

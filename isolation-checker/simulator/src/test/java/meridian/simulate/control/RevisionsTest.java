@@ -545,6 +545,7 @@ class RevisionsTest {
           Database db = connection.withReservedKeys();
           EtcdLeaseRows.granted(1, 2, 3_000).forEach(db::put);
           db.put(A, leased(1));
+          EtcdLeaseRows.granted(4, 2, 86_400_000).forEach(db::put); // The lost clock was a day old.
           db.put(EtcdLeaseRows.state(2), Value.number(2));
           db.put(Z, leased(2));
           db.put(orphan, leased(3));
