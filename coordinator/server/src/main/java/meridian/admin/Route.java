@@ -21,6 +21,9 @@ public record Route<Q extends Request, A>(
     Class<Q> request,
     ResponseFormat<A> answer,
     String summary) {
+  /// The longest query of an approval that fits into a request line of 8 KiB.
+  private static final int APPROVAL_QUERY_CHARS_MAX = 8_150;
+
   /// Whether this request asks for a change, unlike a read or a dry run.
   public boolean isChange(Q sent) {
     return isAudited && !sent.isReadOnly();
@@ -38,6 +41,13 @@ public record Route<Q extends Request, A>(
   /// the query, which only a small one fits.
   boolean readsBody(String body) {
     return hasBody() && !(request == FederationRequest.Approve.class && body.isBlank());
+  }
+
+  /// Whether a request is sent as a body. Release 0.5.0 reads an approval only from the query.
+  private boolean sendsBody(Q sent) {
+    return sent instanceof FederationRequest.Approve
+        ? query(sent).length() > APPROVAL_QUERY_CHARS_MAX
+        : hasBody();
   }
 
   /// Matches the raw paths of this route.
@@ -64,11 +74,15 @@ public record Route<Q extends Request, A>(
                         ? QueryParameters.escape(fields.getString(part.substring(1)))
                         : part)
             .collect(Collectors.joining("/"));
-    return hasBody() ? filled : filled + QueryParameters.write(request, outsidePath(sent));
+    return sendsBody(sent) ? filled : filled + query(sent);
+  }
+
+  private String query(Q sent) {
+    return QueryParameters.write(request, outsidePath(sent));
   }
 
   public String body(Q sent) {
-    return hasBody() ? outsidePath(sent).encode() : "";
+    return sendsBody(sent) ? outsidePath(sent).encode() : "";
   }
 
   /// Decodes a request. Only a route that cannot change the cluster ignores unknown fields.
