@@ -132,16 +132,18 @@ final class ReceiptRelay {
     if (now.monotonicMicros() >= askAtMicros) {
       askAtMicros = now.monotonicMicros() + ASK_MICROS;
       inbox.expire(now);
-      requestOverdueReceipts();
+      requestOverdueReceipts(now);
     }
     prover.advance(now).forEach(this::relay);
   }
 
   /// Requests the receipts of each member's overdue transactions, round-robin, so that those
   /// waiting for an unavailable shard do not block the others.
-  private void requestOverdueReceipts() {
+  private void requestOverdueReceipts(Now now) {
     SortedMap<Integer, NavigableSet<TxnId>> overdue = new TreeMap<>();
     for (TxnId txn : validator.applied().locks().overdue(host.clock())) {
+      // Nobody repeats the receipts of a decision that has found its queue full (rule Z13).
+      inbox.decideIfPossible(txn, now);
       if (lacksReceipts(txn)) {
         overdue.computeIfAbsent(MemberTxnIds.memberOf(txn), _ -> new TreeSet<>()).add(txn);
       }

@@ -130,7 +130,7 @@ final class SubmissionPool {
   }
 
   /// Queues a submission that this replica has assembled from relayed proofs. If it does not fit,
-  /// the proofs are relayed again later.
+  /// the caller must try again later.
   ///
   /// @return false if the queue or the memory budget is full
   boolean addProof(int member, Submission submission, Now now) {

@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import meridian.federation.entry.Approval;
 import meridian.federation.entry.ConfigurationChange;
+import meridian.federation.entry.PeerMessage;
+import meridian.federation.entry.Request;
 import meridian.federation.fast.FastMessage;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.ConfigurationProposals;
@@ -197,6 +199,37 @@ class CourierTest {
       carry(east, west);
     }
     assertEquals(2, east.status().received());
+  }
+
+  /// The second batch is the largest possible one.
+  @Test
+  void aBacklogArrivesAfterItsBlocksArePruned() {
+    connect(PeerChain.federation("east", 4));
+    west.send("a", Value.utf8("1"));
+    west.send("b", Value.wrap(new byte[PeerMessage.BATCH_BYTES_TARGET - 2]));
+    west.send("c", Value.wrap(new byte[Limits.PORTABLE_VALUE_BYTES_MAX]));
+    long written = west.replica(1).validatorState().head().height();
+    requestOfQuorum(new Request.Retain(west.servers.now(), Timestamp.MAX, true));
+    west.servers.skip(1_000_000);
+    west.servers.run(11_000);
+    long below = west.replica(1).archive().prunableBelow();
+    requestOfQuorum(new Request.Prune(west.servers.now(), below));
+    assertTrue(west.replica(1).archive().firstHeight() > written);
+    west.servers.machine(1).crash();
+    west.servers.machine(1).boot();
+    for (int second = 0; second == 0 || west.status().sent() < 3; second++) {
+      assertTrue(second < 40, "the backlog stays");
+      run(1_000);
+    }
+    assertEquals(3, east.status().received());
+  }
+
+  private void requestOfQuorum(Request request) {
+    var now = new Now(0, 1_000 * west.servers.now().millis());
+    for (int server = 1; server <= 3; server++) {
+      assertEquals(Optional.empty(), west.replica(server).submit(request, now));
+    }
+    west.servers.run(200);
   }
 
   @Test

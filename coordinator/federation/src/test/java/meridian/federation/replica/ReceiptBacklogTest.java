@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Receipt;
 import meridian.federation.membership.TestFederation;
@@ -84,6 +85,33 @@ class ReceiptBacklogTest {
     net.run(500);
     assertEquals(List.of(), repetitionsDuring(2_500));
     assertEquals(1, net.replica(1, S1).state().prepared().size());
+  }
+
+  /// Rule Z13: shard 2 decides, and so repeats nothing, while the queues of shard 1 overflow.
+  @Test
+  void aDecisionThatFoundItsQueueFullIsQueuedLater() {
+    List<TxnId> txns = Stream.generate(() -> net.id(1)).limit(2_000).toList();
+    submitAll(txns, S1, "a");
+    net.drops =
+        packet ->
+            packet.message() instanceof ReplicaMessage.Consensus other && other.shard().equals(S1);
+    submitAll(txns, S2, "z");
+    assertEquals(0, net.replica(1, S2).state().prepared().size());
+    assertEquals(txns.size(), net.replica(1, S1).state().prepared().size());
+    net.drops = _ -> false;
+    net.run(10_000);
+    assertEquals(0, net.replica(1, S1).state().prepared().size());
+  }
+
+  private void submitAll(List<TxnId> txns, ShardId shard, String prefix) {
+    for (int i = 0; i < txns.size(); i++) {
+      Write add = new Write.Add(Key.utf8(prefix + i), 1);
+      net.submit(part(txns.get(i), shard, BOTH, List.of(), List.of(add)));
+      if (i % 100 == 99) {
+        net.settle();
+      }
+    }
+    net.run(200);
   }
 
   /// Rule Z13: shard 2 cannot use the receipt before it has voted, or may fence.
