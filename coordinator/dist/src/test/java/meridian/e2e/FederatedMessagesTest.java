@@ -110,6 +110,17 @@ class FederatedMessagesTest {
     return said + "exit " + code;
   }
 
+  private static void approve(DevFederation federation, Path home, String clusterFile)
+      throws IOException {
+    Path next = Files.writeString(home.resolve("next.yaml"), clusterFile);
+    for (int member = 1; member <= 3; member++) {
+      String key = home.resolve("org" + member + "/member.key").toString();
+      assertMatches(
+          "peer bank is federation.*exit 0",
+          run(federation, member, "approve", next.toString(), "--key", key));
+    }
+  }
+
   private static void assertMatches(String pattern, String text) {
     assertTrue(Pattern.compile(pattern, Pattern.DOTALL).matcher(text).find(), text);
   }
@@ -123,17 +134,13 @@ class FederatedMessagesTest {
       Path bankHome = create("bank", "{cluster: ../trade/cluster.yaml}", procedures.get(2));
       assertEquals(Optional.empty(), trade.awaitReady());
       assertMatches("has no peer 'bank'.*exit 77", run(trade, 1, "send", "bank", "a", "1"));
-      Path next =
-          Files.writeString(
-              tradeHome.resolve("next.yaml"),
-              enlarged(
-                  naming("{cluster: ../bank/cluster.yaml}", tradeHome.resolve("cluster.yaml"))));
-      for (int member = 1; member <= 3; member++) {
-        String key = tradeHome.resolve("org" + member + "/member.key").toString();
-        assertMatches(
-            "peer bank is federation.*exit 0",
-            run(trade, member, "approve", next.toString(), "--key", key));
-      }
+      // The wrong file has the right servers, so its correction changes only the peer's id.
+      Files.writeString(
+          bankHome.resolve("wrong.yaml"),
+          Files.readString(bankHome.resolve("cluster.yaml"))
+              .replaceFirst("write: \\[", "write: [other/, "));
+      Path original = tradeHome.resolve("cluster.yaml");
+      approve(trade, tradeHome, naming("{cluster: ../bank/wrong.yaml}", original));
       awaitStatus(trade, "bank +0 +0 +0 +0");
       PeerChannel toBank = sender.peer("bank");
       sender.transact(
@@ -142,6 +149,7 @@ class FederatedMessagesTest {
           });
       assertFalse(toBank.awaitArrival("first", Duration.ofMillis(200)));
       awaitStatus(trade, "bank +0 +1 +0 +0 .*reaches 0 of 4");
+      approve(trade, tradeHome, enlarged(naming("{cluster: ../bank/cluster.yaml}", original)));
 
       try (var bank = new DevFederation(bankHome, crashes::add);
           Database receiver = bank.connect(new NodeId(2), OPTIONS)) {

@@ -90,7 +90,7 @@ public final class FederatedServer implements AutoCloseable {
   private List<Configuration> connected = List.of();
 
   /// The peer federations whose servers the peer port knows. Confined to the event loop.
-  private List<Roster> connectedPeers = List.of();
+  private List<Map.Entry<Hash, Roster>> connectedPeers = List.of();
 
   /// The lookup that the peer port is running. Confined to the event loop.
   private Optional<ConfigurationLookup> lookup = Optional.empty();
@@ -321,8 +321,12 @@ public final class FederatedServer implements AutoCloseable {
 
   private void followPeerFederations() {
     List<ChannelStatus> channels = access.view().channels();
-    List<Roster> current =
-        channels.stream().filter(ChannelStatus::isCurrent).map(ChannelStatus::peer).toList();
+    // A corrected peer often has the same servers under another id (rule Z34).
+    List<Map.Entry<Hash, Roster>> current =
+        channels.stream()
+            .filter(ChannelStatus::isCurrent)
+            .map(channel -> Map.entry(channel.id(), channel.peer()))
+            .toList();
     if (!current.equals(connectedPeers)) {
       connectedPeers = current;
       peerPort.setForeignPeers(
