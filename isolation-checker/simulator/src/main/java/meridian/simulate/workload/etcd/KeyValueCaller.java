@@ -35,6 +35,7 @@ import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.EtcdException;
 import meridian.model.Invariant;
 import meridian.simulate.cluster.SimulatedCluster;
+import meridian.simulate.fault.DisruptionKind;
 import meridian.simulate.kernel.EventCounters;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.EtcdOracle;
@@ -42,10 +43,10 @@ import meridian.simulate.oracle.EtcdOracle;
 /// A client of etcd that reads, writes and compacts, usually one request at a time. Some of its
 /// keys have leases, which it renews, revokes or lets expire.
 final class KeyValueCaller {
-  private static final List<EtcdError> FAULTS =
-      List.of(EtcdError.TIMED_OUT, EtcdError.TOO_MANY_REQUESTS);
-
   private static final long TTL_SECONDS = 2;
+
+  /// The errors that this run's faults can cause.
+  private final List<EtcdError> faults;
 
   private final EtcdWorkload workload;
   private final SimEtcdGateway gateway;
@@ -71,6 +72,10 @@ final class KeyValueCaller {
       SimEtcdGateway gateway,
       SimulatedCluster cluster,
       SeededRandom chance) {
+    this.faults =
+        cluster.has(DisruptionKind.FULL_DISKS)
+            ? List.of(EtcdError.TIMED_OUT, EtcdError.TOO_MANY_REQUESTS, EtcdError.NO_SPACE)
+            : List.of(EtcdError.TIMED_OUT, EtcdError.TOO_MANY_REQUESTS);
     this.workload = workload;
     this.gateway = gateway;
     this.oracle = cluster.oracles().etcd();
@@ -248,7 +253,7 @@ final class KeyValueCaller {
       }
     } catch (EtcdException failure) {
       Invariant.check(
-          FAULTS.stream().anyMatch(failure::is), "no fault explains: %s", failure.text());
+          faults.stream().anyMatch(failure::is), "no fault explains: %s", failure.text());
     }
   }
 
@@ -296,7 +301,7 @@ final class KeyValueCaller {
         return Optional.of(type.cast(response.get()));
       } catch (EtcdException failure) {
         Invariant.check(
-            Stream.concat(FAULTS.stream(), allowed).anyMatch(failure::is),
+            Stream.concat(faults.stream(), allowed).anyMatch(failure::is),
             "no fault explains that %s %s has failed with: %s",
             method,
             request,
