@@ -165,7 +165,15 @@ final class ReceiptRelay {
   private boolean lacksReceipts(TxnId txn) {
     return validator.locks().contains(txn)
         && !pool.hasDecision(txn)
+        && !missingVoters(txn).isEmpty()
         && (isSenderFor(host.shard()) || mayBeOrphaned(txn));
+  }
+
+  /// Returns the other participants whose receipts this replica lacks.
+  private List<ShardId> missingVoters(TxnId txn) {
+    return prepared(txn).part().participants().stream()
+        .filter(shard -> !shard.equals(host.shard()) && !inbox.has(txn, shard))
+        .toList();
   }
 
   private boolean mayBeOrphaned(TxnId txn) {
@@ -179,10 +187,7 @@ final class ReceiptRelay {
   private void requestReceipts(List<TxnId> txns) {
     SortedMap<ShardId, List<TxnId>> wanted = new TreeMap<>();
     for (TxnId txn : txns) {
-      List<ShardId> missing =
-          prepared(txn).part().participants().stream()
-              .filter(shard -> !inbox.has(txn, shard))
-              .toList();
+      List<ShardId> missing = missingVoters(txn);
       // A participant that has voted asks for this shard's receipt itself.
       if (mayBeOrphaned(txn)) {
         prover.request(txn, missing);

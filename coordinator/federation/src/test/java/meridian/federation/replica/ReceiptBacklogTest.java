@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.federation.entry.ProvenReceipt;
 import meridian.federation.entry.Receipt;
@@ -87,20 +88,49 @@ class ReceiptBacklogTest {
     assertEquals(1, net.replica(1, S1).state().prepared().size());
   }
 
-  /// Rule Z13: shard 2 decides, and so repeats nothing, while the queues of shard 1 overflow.
+  /// Rule Z13: shard 2 decides, and so repeats nothing, while the queues of shard 1 overflow. Its
+  /// leader lacks no receipt, so it proves none of its own again.
   @Test
   void aDecisionThatFoundItsQueueFullIsQueuedLater() {
     List<TxnId> txns = Stream.generate(() -> net.id(1)).limit(2_000).toList();
     submitAll(txns, S1, "a");
+    var leader = net.site((int) net.replica(1, S1).agreement().leader().number(), S1);
     net.drops =
         packet ->
             packet.message() instanceof ReplicaMessage.Consensus other && other.shard().equals(S1);
     submitAll(txns, S2, "z");
     assertEquals(0, net.replica(1, S2).state().prepared().size());
+    net.skip(5_000);
     assertEquals(txns.size(), net.replica(1, S1).state().prepared().size());
+    assertEquals(0, txns.stream().filter(txn -> hasProvenAgain(leader, txn)).count());
     net.drops = _ -> false;
     net.run(10_000);
     assertEquals(0, net.replica(1, S1).state().prepared().size());
+  }
+
+  private static boolean hasProvenAgain(TestReplicas.Site site, TxnId txn) {
+    return LongStream.rangeClosed(1, site.replica.tipHeight())
+        .anyMatch(height -> site.budget.relayed().get(site.shard, height, txn).isPresent());
+  }
+
+  /// Rule Z13: shard 2 repeats nothing unasked, and no replica of shard 1 keeps its queue.
+  @Test
+  void aQueuedDecisionIsAssembledAgainAfterARestart() {
+    TxnId txn = net.id(1);
+    net.submit(across(txn, S1));
+    net.run(50);
+    net.drops =
+        packet ->
+            packet.message() instanceof ReplicaMessage.Consensus other && other.shard().equals(S1);
+    net.submit(across(txn, S2));
+    net.run(3_000);
+    for (int member = 1; member <= 4; member++) {
+      net.site(member, S1).restart();
+      net.site(member, S2).restart();
+    }
+    net.drops = _ -> false;
+    net.run(10_000);
+    net.assertEverywhere(1, S1, "a");
   }
 
   private void submitAll(List<TxnId> txns, ShardId shard, String prefix) {
