@@ -1,15 +1,17 @@
 package meridian.e2e;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs [EtcdComparison]s. One mostly waits for its single request, so `-Detcd.seeds` of them share
@@ -29,9 +31,7 @@ class EtcdDifferentialTest {
             .<Callable<Long>>mapToObj(seed -> () -> compare(folder, seed))
             .toList();
     try (var threads = Executors.newFixedThreadPool(SEEDS)) {
-      for (Future<Long> run : threads.invokeAll(runs)) {
-        run.get();
-      }
+      assertAll(threads.invokeAll(runs).stream().<Executable>map(run -> run::get));
     }
   }
 

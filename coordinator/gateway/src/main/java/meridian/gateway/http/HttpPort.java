@@ -25,6 +25,7 @@ import meridian.server.host.HostedNode;
 import meridian.tls.Certificates;
 import meridian.vertx.EventLoops;
 import meridian.vertx.H2cUpgrades;
+import meridian.vertx.UrlAuthorities;
 
 /// A port for HTTP and gRPC. Its connections are distributed over all event loops of a Vert.x
 /// instance.
@@ -94,7 +95,11 @@ public final class HttpPort implements AutoCloseable {
       HttpServer server =
           vertx
               .createHttpServer(http)
-              .connectionHandler(connections::admit)
+              .connectionHandler(
+                  connection -> {
+                    UrlAuthorities.accept(connection);
+                    connections.admit(connection);
+                  })
               .requestHandler(handler::handle);
       listeners.add(new Listener(loop, handler, server));
     }

@@ -14,7 +14,12 @@ import dev.meridian.etcd.LockResponse;
 import dev.meridian.etcd.WatchRequest;
 import dev.meridian.etcd.WatchResponse;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.SocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -171,6 +176,24 @@ class EtcdPortTest {
     var response = WatchResponse.newBuilder();
     response.addEventsBuilder().getKvBuilder().setValue(ByteString.copyFrom(new byte[1 << 20]));
     return response.build();
+  }
+
+  /// `etcdctl endpoint status` of release 3.4 sends such an authority.
+  @Test
+  void aRequestWhoseAuthorityIsAUrlIsServed() {
+    var options =
+        new HttpClientOptions()
+            .setProtocolVersion(HttpVersion.HTTP_2)
+            .setHttp2ClearTextUpgrade(false);
+    var http = vertx.createHttpClient(options);
+    var request =
+        new RequestOptions()
+            .setServer(SocketAddress.inetSocketAddress(number, "127.0.0.1"))
+            .setHost("http://127.0.0.1")
+            .setPort(number)
+            .setURI("/version");
+    assertEquals(200, http.request(request).compose(HttpClientRequest::send).await().statusCode());
+    http.close().await();
   }
 
   @Test
