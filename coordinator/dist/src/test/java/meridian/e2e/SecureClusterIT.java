@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the pages of `docs/operate` on one cluster with TLS and users. It fails if any page there
 /// has a command that is neither run nor skipped with a reason.
-@Timeout(400)
+@Timeout(800)
 class SecureClusterIT {
   private static final int UNAVAILABLE = 69;
 

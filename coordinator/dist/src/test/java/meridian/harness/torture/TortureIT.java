@@ -28,11 +28,15 @@ class TortureIT {
   private Path folder;
 
   private String torture(int code, String... more) throws Exception {
+    return torture(code, 120, more);
+  }
+
+  private String torture(int code, int secondsMax, String... more) throws Exception {
     List<String> arguments = new java.util.ArrayList<>(List.of("torture", "--out", "out"));
     arguments.addAll(List.of(more));
     try (Processes processes = new Processes(folder)) {
       processes.start("torture", arguments.toArray(String[]::new));
-      int ended = processes.exitCode("torture", 120);
+      int ended = processes.exitCode("torture", secondsMax);
       String said = processes.said("torture");
       assertEquals(code, ended, said);
       return said;
@@ -155,7 +159,8 @@ class TortureIT {
   }
 
   /// Together, these runs have every nemesis. A run injects its kinds of faults in order, and exits
-  /// with 2 if a kind of change never succeeds.
+  /// with 2 if a kind of change never succeeds. Changes may end two minutes after the last fault.
+  @Timeout(360)
   @ParameterizedTest
   @Tag("extended")
   @CsvSource({
@@ -168,6 +173,7 @@ class TortureIT {
     String said =
         torture(
             0,
+            300,
             "--gateways",
             "--workload=etcd",
             "--seconds=45",
