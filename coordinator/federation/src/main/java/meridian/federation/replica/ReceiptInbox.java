@@ -27,9 +27,10 @@ final class ReceiptInbox {
   /// shard's vote may use only half, so that they cannot block a prepared transaction's decision.
   static final long MEMBER_BYTES_MAX = 16L * 1024 * 1024;
 
-  /// How long to keep receipts that arrive before this shard's vote. A prepared transaction's
+  /// How long to keep receipts that arrive before this shard's vote. That lasts until their senders
+  /// repeat them unasked, which a view change can take (rule Z13). A prepared transaction's
   /// receipts do not expire, since busy shards may resend them at different times.
-  private static final long KEEP_MICROS = 3_000_000;
+  private static final long KEEP_MICROS = 6_000_000;
 
   private record ReceiptSet(long sinceMicros, SortedMap<ShardId, ProvenReceipt> receipts) {}
 
