@@ -24,10 +24,12 @@ import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.model.Write;
 import meridian.state.ShardState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the relaying of receipts between shards (rule Z3) with many undecided transactions, each
 /// in its own block.
+@Tag("slow")
 class ReceiptBacklogTest {
   private static final int TRANSACTIONS = 150;
 
