@@ -30,7 +30,7 @@ final class ReceiptInbox {
   /// How long to keep receipts that arrive before this shard's vote. That lasts until their senders
   /// repeat them unasked, which a view change can take (rule Z13). A prepared transaction's
   /// receipts do not expire, since busy shards may resend them at different times.
-  private static final long KEEP_MICROS = 6_000_000;
+  static final long KEEP_MICROS = 6_000_000;
 
   private record ReceiptSet(long sinceMicros, SortedMap<ShardId, ProvenReceipt> receipts) {}
 

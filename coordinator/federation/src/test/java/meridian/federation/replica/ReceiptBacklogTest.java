@@ -179,7 +179,7 @@ class ReceiptBacklogTest {
     for (int source = 2; source <= 3; source++) {
       var open = new ShardId(source);
       federation.drop((_, message) -> message instanceof ReplicaMessage.Relay);
-      federation.run(5_000);
+      federation.run((int) (ReceiptInbox.KEEP_MICROS / 1_000) + 2_000);
       assertEquals(1, state.prepared().size());
       federation.drop(
           (_, message) ->
