@@ -132,11 +132,17 @@ final class SqlAutocommitWorkload {
       return true;
     } catch (SQLException error) {
       store.disconnect(); // ends the transaction
-      if (REFUSALS.contains(error.getSQLState())) {
+      if (REFUSALS.contains(error.getSQLState()) || isRefusedOrphan(error)) {
         return false;
       }
       throw error;
     }
+  }
+
+  /// Whether the commit was refused because it would have left a child without its parent.
+  private static boolean isRefusedOrphan(SQLException error) {
+    return "0A000".equals(error.getSQLState())
+        && String.valueOf(error.getMessage()).contains("violating foreign key");
   }
 
   private static String any(List<String> some, Random random) {
