@@ -132,9 +132,10 @@ final class MeasurementRunner implements AutoCloseable {
     }
     // Wait for stable leaders: suspending the servers causes elections, and leaders may then move
     // with the load.
-    long limit = Math.min(job.plan().warmUpMillis(), SETTLE_MILLIS_MAX);
-    for (long left = limit; left > 0 && stableSteps < SETTLE_STEPS; left -= STEP_MILLIS) {
-      step(job, left);
+    long left = Math.min(job.plan().warmUpMillis(), SETTLE_MILLIS_MAX);
+    while (left > 0 && stableSteps < SETTLE_STEPS) {
+      progress.startPhase(what + ": waiting for stable leaders");
+      left -= step(job, left);
     }
     followEndpoints();
   }
@@ -158,9 +159,10 @@ final class MeasurementRunner implements AutoCloseable {
   }
 
   private void warmUp(BenchJob job) throws BenchmarkException, IOException, InterruptedException {
-    for (long left = job.plan().warmUpMillis(); left > 0; left -= STEP_MILLIS) {
+    long left = job.plan().warmUpMillis();
+    while (left > 0) {
       ResourceUsage before = contender.usage();
-      step(job, left);
+      left -= step(job, left);
       // End the warm-up once the JIT compilers are idle, which cannot be observed in an external
       // cluster.
       if (!(contender.servers() instanceof TargetCluster.Connected)
@@ -170,13 +172,17 @@ final class MeasurementRunner implements AutoCloseable {
     }
   }
 
-  private void step(BenchJob job, long millisMax)
+  /// Runs one step of unmeasured load, and returns its duration in milliseconds. That includes the
+  /// operations in flight at its end, which can take a cold store far longer than the step itself.
+  private long step(BenchJob job, long millisMax)
       throws BenchmarkException, IOException, InterruptedException {
+    long start = System.nanoTime();
     String leaders = contender.servers().leaders();
-    Tally tally =
-        run(job.lasting(0, Math.min(STEP_MILLIS, millisMax)), Loop.Watcher.until(() -> false));
+    long planned = Math.min(STEP_MILLIS, millisMax);
+    Tally tally = run(job.lasting(0, planned), Loop.Watcher.until(() -> false));
     boolean isStable = tally.committed() > 0 && leaders.equals(contender.servers().leaders());
     stableSteps = isStable ? stableSteps + 1 : 0;
+    return Math.max(planned, Duration.ofNanos(System.nanoTime() - start).toMillis());
   }
 
   /// Returns how long to run a job before measuring it. If a retention period is configured, a
