@@ -1,5 +1,6 @@
 package meridian.revision;
 
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
@@ -32,11 +33,11 @@ final class Steps {
       Consumer<CallbackResult<T>> done) {
     var latest =
         new Object() {
-          CallbackResult<T> result = unavailable("no attempt has ended");
+          Optional<CallbackResult<T>> result = Optional.empty();
         };
     BiConsumer<Attempt, CallbackResult<T>> end =
         (attempt, result) -> {
-          latest.result = result;
+          latest.result = Optional.of(result);
           switch (result) {
             case CallbackResult.Ok<T> _ -> attempt.commit();
             case CallbackResult.Failed<T>(var why) -> attempt.fail(why);
@@ -50,7 +51,7 @@ final class Steps {
             result ->
                 done.accept(
                     result.end() instanceof TxnEnd.Committed
-                        ? latest.result
+                        ? latest.result.orElseThrow()
                         : failed(errorOf(result.end()))));
   }
 
