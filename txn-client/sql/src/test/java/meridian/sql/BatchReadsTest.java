@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.sql.BatchUpdateException;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.sql.Savepoint;
 import java.sql.Types;
 import java.time.LocalDate;
@@ -50,6 +51,23 @@ class BatchReadsTest extends Cases {
             + " when not matched then insert (name, n) values (s.k, 1)");
     gives("a 2;b 1", "select name, n from t order by name");
     isIntact("t");
+  }
+
+  @Test
+  void anArgumentIsReadWithTheSettingsThatEarlierEntriesHaveLeft() throws SQLException {
+    run(
+        "create table dated(id serial primary key, day date)",
+        "create function european() returns trigger language plpgsql as"
+            + " $$ begin perform set_config('datestyle', 'ISO,DMY', true); return null; end $$",
+        "create trigger european after insert on dated for each row execute function european()");
+    try (var insert = c.prepareStatement("insert into dated(day) values (?)")) {
+      for (int i = 0; i < 3; i++) {
+        insert.setObject(1, "01/02/2020", Types.OTHER);
+        insert.addBatch();
+      }
+      assertArrayEquals(new int[] {1, 1, 1}, insert.executeBatch());
+    }
+    gives("2020-01-02;2020-02-01;2020-02-01", "select day from dated order by id");
   }
 
   @Test

@@ -219,6 +219,27 @@ class SchemaObjectsTest extends Cases {
     fails("23505", "one_open", "insert into app.job(name) values ('a'), ('A')");
   }
 
+  /// `pg_dump` prints and restores definitions with an empty search path.
+  @Test
+  void aDefinitionThatIsPrintedWithoutSearchPathStillIgnoresCase() throws SQLException {
+    run(
+        "create extension citext",
+        "create table u(e citext constraint no_root check (e is distinct from 'root'))",
+        "insert into u values ('Ada')",
+        "create view v as select e = 'ada' as a, nullif(e, 'ADA') is null as b, nullif(e, ''),"
+            + " case e when 'ada'::text then 1 when 'ADA' then 2 end,"
+            + " (1, e) is not distinct from (1, 'ADA') as c from u",
+        "create view joined as select e = 'ada' as a from u join u other using (e)",
+        "set search_path = ''",
+        "do $$ begin execute 'create view public.restored as ' || pg_get_viewdef('public.v');"
+            + " execute 'create table public.guarded(e public.citext, ' || (select"
+            + " pg_get_constraintdef(oid) from pg_constraint where conname = 'no_root') || ')';"
+            + " end $$");
+    gives("true true Ada 2 true", "select a::text, b::text, nullif, \"case\", c::text from public.restored");
+    fails("23514", "guarded", "insert into public.guarded values ('ROOT')");
+    gives("1", "select 1 where pg_get_viewdef('public.joined') like '%OPERATOR(public.=)%'");
+  }
+
   @Test
   void aRestoredTableBringsCitextAndItsGinIndex() throws SQLException {
     run(

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -111,9 +112,7 @@ final class ChangeBinder {
   private record Inserted(Relation rows, SortedMap<Integer, Scalar> values) {}
 
   private Inserted valueLists(Query.Values lists, Statement.Insert insert, ScalarBinder scalars) {
-    List<Column> all = target.newRow();
-    var columns = new TreeMap<Integer, Column>();
-    var rows = new ArrayList<List<Scalar>>();
+    var rows = new ArrayList<SortedMap<Integer, Scalar>>();
     int width = 0;
     for (List<Expr> items : lists.rows()) {
       List<Optional<Scalar>> row = Target.row(items, scalars);
@@ -123,12 +122,26 @@ final class ChangeBinder {
             .at(lists.at());
       }
       width = row.size();
-      SortedMap<Integer, Scalar> given = target.inserted(row, insert, scalars);
-      given.keySet().forEach(position -> columns.put(position, all.get(position)));
-      rows.add(List.copyOf(given.values()));
+      rows.add(target.inserted(row, insert, scalars));
     }
+    var order = new LinkedHashSet<>(target.positions(insert.columns()));
+    order.retainAll(rows.getFirst().keySet());
+    // A call such as `currval` can tell when the defaults are computed. PostgreSQL computes a single
+    // row in the order of its columns, and otherwise the defaults after the values of each row.
+    if (rows.stream().flatMap(row -> row.values().stream()).anyMatch(Scalars::isVolatile)) {
+      if (rows.size() == 1) {
+        order.clear();
+      }
+      rows.forEach(row -> order.addAll(withDefaults(row).keySet()));
+    }
+    List<Column> all = target.newRow();
+    var columns = new TreeMap<Integer, Scalar>();
+    order.forEach(position -> columns.put(position, all.get(position)));
     return new Inserted(
-        new Relation.Values(List.copyOf(columns.values()), rows), new TreeMap<>(columns));
+        new Relation.Values(
+            order.stream().map(all::get).toList(),
+            rows.stream().map(row -> order.stream().map(row::get).toList()).toList()),
+        columns);
   }
 
   private Inserted selected(Query query, Statement.Insert insert, ScalarBinder scalars) {

@@ -24,6 +24,7 @@ import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.Field;
@@ -128,6 +129,14 @@ record Coercions(Context context, Parameters parameters, Observer observer) {
     }
     if (Casts.isAlready(value.type(), target)) {
       return target.equals(ANY) ? value : toBase(value);
+    }
+    if (value instanceof Call call
+        && value.type().equals(UNKNOWN)
+        && Forms.collationOf(call.function()).orElse(null) instanceof Collation collation) {
+      // COLLATE leaves the type of a literal open, and has no effect if that is not a text.
+      Scalar operand = call.arguments().getFirst();
+      Scalar converted = reported(operand, convert(operand, target, modifier, kind));
+      return Scalars.isCollatable(converted) ? Scalars.collated(converted, collation) : converted;
     }
     if (value instanceof Scalar.Parameter parameter && value.type().equals(UNKNOWN)) {
       return fit(parameters.infer(parameter, target), modifier, kind);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Definition;
 import meridian.sql.engine.tree.Scalar;
@@ -31,8 +32,7 @@ final class Projection {
 
   /// Returns the column for an output. An unknown literal stays as it is.
   Scalar addOutput(Scalar value) {
-    boolean isLiteral = value instanceof Scalar.Constant || value instanceof Scalar.Parameter;
-    if (isLiteral && value.type().equals(UNKNOWN)) {
+    if (isLiteral(value) && value.type().equals(UNKNOWN)) {
       return value;
     }
     Column column = binder.newColumn(value);
@@ -88,5 +88,11 @@ final class Projection {
       rows = new Relation.Expand(rows, calls, Optional.empty());
     }
     return new Relation.Project(rows, definitions);
+  }
+
+  private static boolean isLiteral(Scalar value) {
+    return value instanceof Scalar.Call call && Forms.collationOf(call.function()).isPresent()
+        ? isLiteral(call.arguments().getFirst())
+        : value instanceof Scalar.Constant || value instanceof Scalar.Parameter;
   }
 }

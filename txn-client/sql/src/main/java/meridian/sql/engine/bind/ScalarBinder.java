@@ -221,12 +221,11 @@ record ScalarBinder(Binder binder, Scope scope) {
 
   private Scalar collate(Expr.Collate collate) {
     Scalar value = bind(collate.operand());
-    Type<?> type = value.type().base() instanceof ArrayType array ? array.element() : value.type();
-    if (type.category() != Category.STRING && !type.equals(UNKNOWN)) {
+    if (!Scalars.isCollatable(value) && !value.type().equals(UNKNOWN)) {
       throw SqlState.DATATYPE_MISMATCH.error(
           "collations are not supported by type %s", value.type());
     }
-    return Scalars.collated(coercions().resolved(value), Collation.named(collate.collation()));
+    return Scalars.collated(value, Collation.named(collate.collation()));
   }
 
   private Scalar subquery(Expr.Subquery subquery) {

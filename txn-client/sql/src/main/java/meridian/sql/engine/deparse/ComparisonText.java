@@ -3,6 +3,7 @@ package meridian.sql.engine.deparse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.engine.deparse.Term.Form;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Scalar;
@@ -64,7 +65,7 @@ record ComparisonText(ExpressionText expressions) {
             .toList());
   }
 
-  private String shown(String operator, Scalar left) {
+  String shown(String operator, Scalar left) {
     return expressions
         .subject()
         .extensionPrefix(operator, left)
@@ -98,8 +99,8 @@ record ComparisonText(ExpressionText expressions) {
               : isNegated ? "IS NULL" : "IS NOT NULL");
     }
     boolean areRows = left instanceof Expr.Row && right instanceof Expr.Row;
-    List<Term> lefts = areRows ? fields(left) : List.of(expressions.shown(left));
-    List<Term> rights = areRows ? fields(right) : List.of(expressions.shown(right));
+    List<Term> lefts = comparable(areRows ? ((Expr.Row) left).fields() : List.of(left), areRows);
+    List<Term> rights = comparable(areRows ? ((Expr.Row) right).fields() : List.of(right), areRows);
     if (lefts.isEmpty()) {
       throw new Unprintable("rows without fields");
     }
@@ -111,6 +112,25 @@ record ComparisonText(ExpressionText expressions) {
                     i -> Term.test(lefts.get(i), "IS DISTINCT FROM ", rights.get(i).operand()))
                 .toList());
     return isNegated ? Term.not(distinct) : distinct;
+  }
+
+  /// Returns the operands of IS DISTINCT FROM, in lower case if only that makes it ignore case.
+  private List<Term> comparable(List<Expr> operands, boolean areFields) {
+    Subject subject = expressions.subject();
+    return operands.stream()
+        .flatMap(
+            one ->
+                areFields
+                    ? expressions.expanded(one, true).stream()
+                    : Stream.of(
+                        new ExpressionText.Value(
+                            expressions.shown(one), subject.bindings.value(one), "")))
+        .map(
+            one ->
+                subject.needsQualifiedEquality(one.bound())
+                    ? Term.enclosed("lower((", one.term(), ")::text COLLATE \"default\")")
+                    : one.term())
+        .toList();
   }
 
   private List<Term> fields(Expr row) {

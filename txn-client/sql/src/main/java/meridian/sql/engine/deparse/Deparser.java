@@ -16,6 +16,7 @@ import meridian.sql.engine.types.RecordType;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.StatementParser;
 
 /// Prints stored texts as PostgreSQL does. A result is empty if the text has a rare form that is
@@ -34,14 +35,25 @@ public record Deparser(BoundCatalog catalog) {
               written(
                   new QueryText(subject, view.columns(), true).of(query, new Namespace()),
                   isPretty);
-          // A dump restores this text, so it must give the same columns.
-          List<Field> fields =
-              new Normalizer(catalog, NeutralContext.INSTANCE).query(text).fields();
-          if (!fields.equals(catalog.view(view).rowType().fields().orElseThrow())) {
-            throw new Unprintable("a text with other columns");
-          }
+          requireSameColumns(view, text, subject);
           return text;
         });
+  }
+
+  /// A dump restores the printed text, so it must give the columns of the view.
+  private void requireSameColumns(ViewDefinition view, String text, Subject subject) {
+    try {
+      List<Field> fields = new Normalizer(catalog, NeutralContext.INSTANCE).query(text).fields();
+      if (!fields.equals(catalog.view(view).rowType().fields().orElseThrow())) {
+        throw new Unprintable("a text with other columns");
+      }
+    } catch (SqlError refused) {
+      // A join with USING cannot name the schema of `citext`. The user's text would name it nowhere.
+      if (!subject.hasQualifiedExtension
+          || !refused.state().equals(SqlState.FEATURE_NOT_SUPPORTED.code())) {
+        throw refused;
+      }
+    }
   }
 
   /// Returns a condition or a key over some rows. Its columns are qualified if there are several. A

@@ -13,6 +13,7 @@ import meridian.sql.engine.bind.Output;
 import meridian.sql.engine.deparse.Term.Form;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Identifiers;
@@ -43,6 +44,9 @@ record ExpressionText(Subject subject, Namespace names) {
   Term converted(Expr written, int binding, boolean showsCast) {
     Scalar value = subject.bindings.value(written, binding);
     Term term = plain(written);
+    if (written instanceof Expr.Collate && value.type().equals(UNKNOWN)) {
+      return term; // Its literal has been converted instead.
+    }
     return subject
         .bindings
         .converted(value)
@@ -127,6 +131,7 @@ record ExpressionText(Subject subject, Namespace names) {
       case Expr.Member member when value instanceof Scalar.Call call && call.is(Forms.FIELD) ->
           field(member.operand(), member.name());
       case Expr.Subscripts subscripts -> subscripts(subscripts);
+      case Expr.Collate(_, Expr operand, _) when losesCollation(operand) -> shown(operand);
       case Expr.Collate(_, Expr operand, String collation) ->
           new Term(
               Form.OTHER,
@@ -137,6 +142,15 @@ record ExpressionText(Subject subject, Namespace names) {
       case Expr.Special special -> special(special, value);
       default -> throw new Unprintable("a call that is written like a column");
     };
+  }
+
+  /// Whether the operand of COLLATE is a literal that has become something other than a text.
+  private boolean losesCollation(Expr operand) {
+    return subject
+        .bindings
+        .converted(subject.bindings.value(operand))
+        .filter(result -> !Scalars.isCollatable(result))
+        .isPresent();
   }
 
   /// PostgreSQL's parser extends a chain of AND or OR even beyond a closing parenthesis.
@@ -196,12 +210,18 @@ record ExpressionText(Subject subject, Namespace names) {
   }
 
   private Term choice(Expr.Case choice, Scalar value) {
-    Piece operand = choice.operand().map(one -> Piece.of(" ", shown(one))).orElse(Piece.NONE);
+    Optional<Expr> repeated = choice.operand().filter(one -> mustRepeat(one, choice.tests()));
+    Piece operand =
+        choice
+            .operand()
+            .filter(_ -> repeated.isEmpty())
+            .map(one -> Piece.of(" ", shown(one)))
+            .orElse(Piece.NONE);
     var branches = new ArrayList<Piece>();
     for (int i = 0; i < choice.tests().size(); i++) {
-      branches.add(
-          Piece.of(
-              "WHEN ", hidden(choice.tests().get(i)), " THEN ", shown(choice.results().get(i))));
+      Expr test = choice.tests().get(i);
+      Term condition = repeated.map(one -> equality(one, test)).orElseGet(() -> hidden(test));
+      branches.add(Piece.of("WHEN ", condition, " THEN ", shown(choice.results().get(i))));
     }
     var unknown = new Scalar.Constant(UNKNOWN, null);
     branches.add(
@@ -227,11 +247,28 @@ record ExpressionText(Subject subject, Namespace names) {
         });
   }
 
+  /// Whether the comparisons of an operand must be spelled out, to name the schema of their operator.
+  private boolean mustRepeat(Expr operand, List<Expr> others) {
+    return !Scalars.isVolatile(subject.bindings.value(operand))
+        && others.stream().map(subject.bindings::value).anyMatch(subject::needsQualifiedEquality);
+  }
+
+  private Term equality(Expr left, Expr right) {
+    String operator = new ComparisonText(this).shown("=", subject.bindings.value(right));
+    return Term.infix(shown(left), operator, shown(right));
+  }
+
   private Term special(Expr.Special special, Scalar value) {
     String keyword = special.keyword().toUpperCase(Locale.ROOT);
+    List<Expr> operands = special.operands();
+    if (keyword.equals("NULLIF") && mustRepeat(operands.getFirst(), operands.subList(1, 2))) {
+      Expr first = operands.getFirst();
+      return Term.enclosed(
+          "CASE WHEN ", equality(first, operands.getLast()), " THEN NULL ELSE ", shown(first), " END");
+    }
     return switch (keyword) {
       case "COALESCE", "GREATEST", "LEAST", "NULLIF", "GROUPING" ->
-          Term.enclosed(keyword, "(", Piece.list(shown(special.operands())), ")");
+          Term.enclosed(keyword, "(", Piece.list(shown(operands)), ")");
       default ->
           Term.enclosed(
               keyword, value.modifier() == NO_MODIFIER ? "" : "(" + value.modifier() + ")");

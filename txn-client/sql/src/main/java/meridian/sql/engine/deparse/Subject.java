@@ -32,6 +32,9 @@ final class Subject {
   /// By the number of a bound column, the column of an item of FROM that it stands for.
   final Map<Integer, Range.Place> places = new HashMap<>();
 
+  /// Whether the printed text names the schema of an operator or a function of `citext`.
+  boolean hasQualifiedExtension;
+
   private final List<Token> tokens;
 
   Subject(BoundCatalog catalog, String sql, Map<Long, List<StoredQuery.Column>> relations) {
@@ -52,11 +55,19 @@ final class Subject {
 
   /// Returns what must precede the name of an operator or a function if it is that of `citext`.
   Optional<String> extensionPrefix(String name, Scalar firstArgument) {
-    return bindings.converted(firstArgument).orElse(firstArgument).type() instanceof CitextType type
-            && CitextFunctions.has(name)
-        ? Optional.of(
-            catalog.searches(type.schema()) ? "" : Identifiers.quoteIdent(type.schema()) + ".")
-        : Optional.empty();
+    if (!(bindings.converted(firstArgument).orElse(firstArgument).type() instanceof CitextType type
+        && CitextFunctions.has(name))) {
+      return Optional.empty();
+    }
+    boolean isVisible = catalog.searches(type.schema());
+    hasQualifiedExtension |= !isVisible;
+    return Optional.of(isVisible ? "" : Identifiers.quoteIdent(type.schema()) + ".");
+  }
+
+  /// Whether a value is compared with an operator of `citext` that needs its schema. Forms such as
+  /// NULLIF cannot name that, and so would respect case once they are restored from a dump.
+  boolean needsQualifiedEquality(Scalar operand) {
+    return extensionPrefix("=", operand).filter(prefix -> !prefix.isEmpty()).isPresent();
   }
 
   /// Returns the tokens from an offset on, which tell what the syntax tree leaves out.

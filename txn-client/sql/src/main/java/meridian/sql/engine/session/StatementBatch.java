@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.sql.engine.PreparedQuery;
@@ -152,10 +153,14 @@ final class StatementBatch {
       kept = Optional.of(pending);
     }
     List<List<@Nullable Object>> parameters = decoded(all, plan, running);
+    // A trigger may set a parameter such as DateStyle. The later arguments are then decoded again.
+    Map<String, String> settings = environment.settings.reported();
+    long executions = 0;
     try {
       Iterator<StatementResult> results = plan.executeEach(parameters, running, running.memory());
-      while (results.hasNext()) {
+      while (settings.equals(environment.settings.reported()) && results.hasNext()) {
         record(results.next(), kept, running);
+        executions++;
         environment.cancellation.restartTimeout();
       }
     } catch (SqlError failed) {
@@ -164,7 +169,7 @@ final class StatementBatch {
     } finally {
       running.storage().draws().giveBack();
     }
-    return parameters.size();
+    return executions;
   }
 
   /// Stops before any later arguments that are invalid, which then fail in their own turn.

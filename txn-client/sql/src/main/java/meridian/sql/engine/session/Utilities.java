@@ -3,7 +3,10 @@ package meridian.sql.engine.session;
 import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -19,6 +22,7 @@ import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.define.SessionCatalog;
 import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
@@ -139,21 +143,22 @@ final class Utilities {
   }
 
   private static StatementResult setConstraints(Control.SetConstraints written, Running running) {
-    var names = new ArrayList<String>();
+    var keys = new HashSet<DeferredChecks.NamedKey>();
     for (List<String> qualified : written.names()) {
       running.state.catalog.require(Extent.WHOLE);
       String name = qualified.getLast();
-      List<ConstraintDefinition> found =
+      Map<DeferredChecks.NamedKey, ConstraintDefinition> found =
           constraints(qualified, ((SessionCatalog) running.catalog()).bound().names());
-      found.forEach(one -> names.add(Names.of(one)));
+      keys.addAll(found.keySet());
       if (found.isEmpty()) {
         throw SqlState.UNDEFINED_OBJECT.error("constraint \"%s\" does not exist", name);
       }
-      if (written.defers() && !found.stream().allMatch(one -> one.timing().isDeferrable())) {
+      if (written.defers()
+          && !found.values().stream().allMatch(one -> one.timing().isDeferrable())) {
         throw SqlState.WRONG_OBJECT_TYPE.error("constraint \"%s\" is not deferrable", name);
       }
     }
-    running.state.deferred.setMode(names, written.defers());
+    running.state.deferred.setMode(keys, written.defers());
     running.state.deferred.check(false, running);
     return StatementResult.of("SET CONSTRAINTS");
   }
@@ -178,9 +183,10 @@ final class Utilities {
 
   /// Returns the constraints of a name in the first schema that has any, and their copies in
   /// partitions.
-  private static List<ConstraintDefinition> constraints(List<String> name, Names names) {
+  private static Map<DeferredChecks.NamedKey, ConstraintDefinition> constraints(
+      List<String> name, Names names) {
     var tree = new PartitionTree(names.stored());
-    var found = new ArrayList<ConstraintDefinition>();
+    var found = new HashMap<DeferredChecks.NamedKey, ConstraintDefinition>();
     List<String> schemas =
         name.size() > 1
             ? List.of(Temporary.resolved(name.get(name.size() - 2)))
@@ -189,11 +195,14 @@ final class Utilities {
       for (TableDefinition table : names.stored().all(TableDefinition.class)) {
         for (ConstraintDefinition one : table.constraints()) {
           if (Names.of(one).equals(name.getLast()) && names.of(table).schema().equals(schema)) {
-            found.add(one);
-            tree.family(table).stream()
-                .skip(1)
-                .forEach(
-                    partition -> PartitionTree.copyOf(table, one, partition).ifPresent(found::add));
+            found.put(new DeferredChecks.NamedKey(table.number(), one.name()), one);
+            for (TableDefinition partition : tree.family(table).stream().skip(1).toList()) {
+              PartitionTree.copyOf(table, one, partition)
+                  .ifPresent(
+                      copy ->
+                          found.put(
+                              new DeferredChecks.NamedKey(partition.number(), copy.name()), copy));
+            }
           }
         }
       }

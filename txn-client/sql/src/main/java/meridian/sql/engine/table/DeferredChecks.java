@@ -12,15 +12,17 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.SqlError;
 
 /// The checks of keys that a transaction has put off until its commit, and the modes that SET
 /// CONSTRAINTS has given them.
 public final class DeferredChecks {
+  /// Identifies a constraint by the number of its table, and its stored name.
+  public record NamedKey(long table, String name) {}
+
   /// The effect of one SET CONSTRAINTS.
-  private record Mode(Predicate<String> selects, boolean defers) {}
+  private record Mode(Predicate<NamedKey> selects, boolean defers) {}
 
   /// How many checks may wait before those that already pass are dropped.
   private static final int PENDING_MIN = 10_000;
@@ -56,7 +58,7 @@ public final class DeferredChecks {
   }
 
   public boolean defers(ForeignKey.Doubt doubt) {
-    return isSuspended(doubt) || defers(doubt.key().definition());
+    return isSuspended(doubt) || defers(doubt.childTable(), doubt.key().definition());
   }
 
   /// Checks a doubt at the end of its statement, and keeps it if it holds and is deferred.
@@ -64,17 +66,21 @@ public final class DeferredChecks {
     if (KeyDoubt.violated(List.of(doubt), context).isEmpty()) {
       return;
     }
-    if (!defers(doubt.constraint())) {
+    if (!defers(doubt)) {
       throw doubt.error(context);
     }
     violated.add(doubt);
   }
 
-  private boolean defers(ConstraintDefinition key) {
+  private boolean defers(KeyDoubt doubt) {
+    return defers(doubt.table(), doubt.constraint());
+  }
+
+  private boolean defers(long table, ConstraintDefinition key) {
     ConstraintTiming timing = key.timing();
     return timing.isDeferrable()
         && modes.reversed().stream()
-            .filter(mode -> mode.selects().test(TableDescription.shownName(key.name())))
+            .filter(mode -> mode.selects().test(new NamedKey(table, key.name())))
             .findFirst()
             .map(Mode::defers)
             .orElse(timing == ConstraintTiming.DEFERRED);
@@ -109,9 +115,9 @@ public final class DeferredChecks {
 
   /// Applies SET CONSTRAINTS. A call of [#check] must follow.
   ///
-  /// @param names empty for all constraints
-  public void setMode(List<String> names, boolean defers) {
-    modes.add(new Mode(key -> names.isEmpty() || names.contains(key), defers));
+  /// @param keys empty for all constraints
+  public void setMode(Set<NamedKey> keys, boolean defers) {
+    modes.add(new Mode(key -> keys.isEmpty() || keys.contains(key), defers));
   }
 
   /// Checks the keys that are no longer deferred, or else all of them.
@@ -120,8 +126,7 @@ public final class DeferredChecks {
     var later = new ArrayList<ForeignKey.Doubt>();
     under(context.catalog()).forEach(doubt -> (isFinal || !defers(doubt) ? due : later).add(doubt));
     Map<Boolean, List<KeyDoubt>> byDue =
-        violated.stream()
-            .collect(Collectors.partitioningBy(doubt -> isFinal || !defers(doubt.constraint())));
+        violated.stream().collect(Collectors.partitioningBy(doubt -> isFinal || !defers(doubt)));
     KeyDoubt.checkAll(Objects.requireNonNull(byDue.get(true)), context);
     refuseOrphans(due, context);
     ForeignKey.checkAll(due, context.storage(), context);

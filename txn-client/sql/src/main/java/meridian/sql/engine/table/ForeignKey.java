@@ -135,6 +135,10 @@ public final class ForeignKey {
       return (isOfParent ? key.parent : key.child).number();
     }
 
+    long childTable() {
+      return key.child.number();
+    }
+
     /// The search of the other table, which decides it if the constraint holds.
     private KeySearch search() {
       return isOfParent ? key.children : key.parents;

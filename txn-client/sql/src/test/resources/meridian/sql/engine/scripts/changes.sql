@@ -144,3 +144,12 @@ SELECT id FROM t WHERE id = 2 FOR UPDATE
 SELECT t.id FROM t LEFT JOIN u ON u.id = t.id ORDER BY 1 LIMIT 2 FOR UPDATE OF t SKIP LOCKED
 SELECT id FROM (SELECT * FROM t) s FOR SHARE NOWAIT
 SELECT id FROM t FOR UPDATE OF nope
+CREATE TABLE own (id serial PRIMARY KEY, root bigint, next bigint DEFAULT nextval('own_id_seq'))
+INSERT INTO own (root) VALUES (currval('own_id_seq')) RETURNING *
+INSERT INTO own (root) VALUES (lastval()) RETURNING *
+INSERT INTO own (root) VALUES (nextval('own_id_seq')) RETURNING *
+INSERT INTO own (root) VALUES (currval('own_id_seq')), (currval('own_id_seq')), (0) RETURNING *
+INSERT INTO own (next, root) VALUES (DEFAULT, nextval('own_id_seq')), (nextval('own_id_seq'), nextval('own_id_seq')) RETURNING *
+INSERT INTO own (root) SELECT currval('own_id_seq') RETURNING *
+MERGE INTO own USING (VALUES (0), (-1)) v (n) ON id = n WHEN NOT MATCHED THEN INSERT (root) VALUES (currval('own_id_seq'))
+SELECT * FROM own

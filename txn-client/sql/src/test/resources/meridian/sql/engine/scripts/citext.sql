@@ -83,6 +83,7 @@ SELECT * FROM public.restored
 INSERT INTO public.person VALUES ('NOBODY')
 RESET search_path
 DROP EXTENSION citext
+SELECT 'Ada'::citext = 'ada' COLLATE "C", 'Ada'::citext IN ('ada' COLLATE "default", 'x'), 'B'::citext < 'a' COLLATE "C"
 DROP EXTENSION citext CASCADE
 SELECT * FROM person
 SELECT 'a'::citext

@@ -67,3 +67,13 @@ SELECT coalesce(c COLLATE "C", p COLLATE "POSIX") FROM mixed
 SELECT replace(c COLLATE "C", 'x', p COLLATE "POSIX") FROM mixed
 SELECT c < p COLLATE "C", c COLLATE "POSIX" || p, ROW(c, p) FROM mixed
 WITH RECURSIVE r (x) AS (SELECT 'a'::text UNION ALL SELECT c FROM mixed, r WHERE false) TABLE r
+SELECT 1 = '1' COLLATE "C", 'a'::char(3) = 'a ' COLLATE "C", pg_typeof('a' COLLATE "C"), 'a' COLLATE "C"
+SELECT upper('é' COLLATE "C"), upper(('é' COLLATE "C")::varchar(3)), 'é' COLLATE "C" ILIKE 'É', upper(NULL COLLATE "C"), upper('é' COLLATE "C" COLLATE "default")
+SELECT upper(coalesce('é' COLLATE "C", 'x')), upper((ARRAY['é' COLLATE "C"])[1]), upper((('{é}' COLLATE "C")::text[])[1]), concat('é' COLLATE "C", 1)
+SELECT upper(x) FROM (SELECT 'é' COLLATE "C" AS x) s
+SELECT upper(x) FROM (SELECT 'é' COLLATE "C" AS x UNION ALL SELECT 'è') s
+SELECT upper(x) FROM (VALUES ('é' COLLATE "C")) s (x)
+SELECT 1 UNION ALL SELECT '2' COLLATE "C"
+SELECT ROW('a' COLLATE "C"), to_json(ROW('a' COLLATE "C")), 'a' COLLATE "C" IS NULL, CASE 'a' COLLATE "C" WHEN 'a' THEN 1 END
+CREATE VIEW open_literal AS SELECT upper('é' COLLATE "C") AS a, 'b' COLLATE "C" AS b, 'a'::char(3) = 'a ' COLLATE "C" AS c, 1 = '1' COLLATE "C" AS d
+SELECT pg_get_viewdef('open_literal'), pg_get_viewdef('open_literal', true), * FROM open_literal
