@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.sql.BatchUpdateException;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.sql.Savepoint;
 import java.sql.Types;
 import java.time.LocalDate;
@@ -114,7 +113,8 @@ class BatchReadsTest extends Cases {
         "insert into child(parent) select id from t where id = ? + 1",
         "insert into keyless values (name_length(? + 1))",
         "update t set n = 1 where substr(name, 2)::int = ?",
-        "with gone as (delete from t where id = ? + 1 returning id) insert into keyless select id from gone",
+        "with gone as (delete from t where id = ? + 1 returning id) insert into keyless select id"
+            + " from gone",
         "insert into audited values (?)"
       })
   void soDoChangesWhoseReadsOnlyARehearsalShows(String sql) throws SQLException {
@@ -124,7 +124,8 @@ class BatchReadsTest extends Cases {
         "create table parted(id int primary key, n int) partition by range (id)",
         "create table low partition of parted for values from (0) to (200)",
         "create table high partition of parted for values from (200) to (400)",
-        "create function name_length(int) returns int language sql as 'select length(name) from t where id = $1'",
+        "create function name_length(int) returns int language sql as 'select length(name) from t"
+            + " where id = $1'",
         "select from t, child, keyless, parted, audited, counted, named");
     local.resetRequests();
     assertEquals(
@@ -157,11 +158,12 @@ class BatchReadsTest extends Cases {
         "insert into t(id, n) select i, 0 from generate_series(0, 9) i",
         "create sequence s",
         """
- create function slow(wanted int) returns bigint language plpgsql as $$ begin
-   while not exists (select from t where id = wanted) loop end loop;
-   perform nextval('s');
-   return setval('s', currval('s') + 9);
- end $$""");
+        create function slow(wanted int) returns bigint language plpgsql as $$ begin
+          while not exists (select from t where id = wanted) loop end loop;
+          perform nextval('s');
+          return setval('s', currval('s') + 9);
+        end $$\
+        """);
     insertAll("insert into t(id, n) values ($1 + 100, slow($1))", 10, i -> i);
     gives("10 100 550", "select min(n), max(n), sum(n) from t where id >= 100");
   }
@@ -175,13 +177,14 @@ class BatchReadsTest extends Cases {
         "create table named(id uuid primary key default gen_random_uuid())",
         "create table keyless(n int)",
         """
- create function audit() returns trigger language plpgsql as $$ begin
-   update t set n = n + 1 where id = new.id + 1;
-   insert into counted(n) values (new.id);
-   insert into named default values;
-   insert into keyless values (new.id);
-   return null;
- end $$""",
+        create function audit() returns trigger language plpgsql as $$ begin
+          update t set n = n + 1 where id = new.id + 1;
+          insert into counted(n) values (new.id);
+          insert into named default values;
+          insert into keyless values (new.id);
+          return null;
+        end $$\
+        """,
         "create trigger audit after insert on audited for each row execute function audit()");
   }
 

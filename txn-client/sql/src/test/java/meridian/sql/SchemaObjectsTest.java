@@ -42,10 +42,12 @@ class SchemaObjectsTest extends Cases {
         "create schema app",
         "create type app.state as enum ('new', 'done')",
         "set search_path = app",
-        "create table job(id serial primary key, state state default 'new', name varchar(9), tags text[], price numeric unique)",
+        "create table job(id serial primary key, state state default 'new', name varchar(9), tags"
+            + " text[], price numeric unique)",
         "create unique index one_open on job(lower(job.name)) where state < 'done'::state",
         "set search_path = default",
-        "insert into app.job(name, tags, price) select 'Job' || x, array['a\nb', null], x / -4.0 from generate_series(1, 60) g(x)");
+        "insert into app.job(name, tags, price) select 'Job' || x, array['a\n"
+            + "b', null], x / -4.0 from generate_series(1, 60) g(x)");
   }
 
   private Catalog catalog() throws SQLException {
@@ -161,9 +163,11 @@ class SchemaObjectsTest extends Cases {
     createJobs();
     run(
         "create extension pgcrypto",
-        "create view labels as select 'done'::app.state s, '{new}'::app.state[] a union all select 'new', null",
+        "create view labels as select 'done'::app.state s, '{new}'::app.state[] a union all select"
+            + " 'new', null",
         "create sequence app.s owned by app.job.price",
-        "create view app.v as select max(state) m, max(name)::app.state is null or true b from app.job where name is null",
+        "create view app.v as select max(state) m, max(name)::app.state is null or true b from"
+            + " app.job where name is null",
         "insert into app.job(state, tags) values ('done', '{}')",
         "create table a(j json[], b bytea[], t timestamptz[], n int constraint c check (n > 0))",
         "create table b(n int constraint c check (n > 1))",
@@ -230,12 +234,18 @@ class SchemaObjectsTest extends Cases {
             + " case e when 'ada'::text then 1 when 'ADA' then 2 end,"
             + " (1, e) is not distinct from (1, 'ADA') as c from u",
         "create view joined as select e = 'ada' as a from u join u other using (e)",
+        "create view drawn as select nullif((e || random())::citext, 'ADA') from u",
+        "create view rare as select json_array(e), e = 'ada' as a from u",
         "set search_path = ''",
         "do $$ begin execute 'create view public.restored as ' || pg_get_viewdef('public.v');"
             + " execute 'create table public.guarded(e public.citext, ' || (select"
             + " pg_get_constraintdef(oid) from pg_constraint where conname = 'no_root') || ')';"
             + " end $$");
-    gives("true true Ada 2 true", "select a::text, b::text, nullif, \"case\", c::text from public.restored");
+    gives(
+        "true true Ada 2 true",
+        "select a::text, b::text, nullif, \"case\", c::text from public.restored");
+    fails("0A000", "search path", "select pg_get_viewdef('public.drawn')");
+    fails("0A000", "search path", "select pg_get_viewdef('public.rare')");
     fails("23514", "guarded", "insert into public.guarded values ('ROOT')");
     gives("1", "select 1 where pg_get_viewdef('public.joined') like '%OPERATOR(public.=)%'");
   }
@@ -401,7 +411,8 @@ class SchemaObjectsTest extends Cases {
   void anotherSessionLeavesARestartedSequence() throws SQLException {
     run("create sequence \"order-ids\"");
     String draw =
-        "select min(n), max(n) from (select nextval('\"order-ids\"') n from generate_series(1, %d)) x";
+        "select min(n), max(n) from (select nextval('\"order-ids\"') n from generate_series(1, %d))"
+            + " x";
     try (Connection other = local.connect()) {
       each(other, draw.formatted(8));
       run("alter sequence \"order-ids\" restart");

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.Relation;
@@ -126,9 +127,10 @@ final class ChangeBinder {
     }
     var order = new LinkedHashSet<>(target.positions(insert.columns()));
     order.retainAll(rows.getFirst().keySet());
-    // A call such as `currval` can tell when the defaults are computed. PostgreSQL computes a single
+    // A call such as `currval` can tell when the defaults are computed. PostgreSQL computes a
+    // single
     // row in the order of its columns, and otherwise the defaults after the values of each row.
-    if (rows.stream().flatMap(row -> row.values().stream()).anyMatch(Scalars::isVolatile)) {
+    if (rows.stream().flatMap(row -> row.values().stream()).anyMatch(ChangeBinder::maySeeDraws)) {
       if (rows.size() == 1) {
         order.clear();
       }
@@ -142,6 +144,15 @@ final class ChangeBinder {
             order.stream().map(all::get).toList(),
             rows.stream().map(row -> order.stream().map(row::get).toList()).toList()),
         columns);
+  }
+
+  /// A user's function can call `currval` even if it is declared STABLE.
+  private static boolean maySeeDraws(Scalar value) {
+    return Scalars.isVolatile(value)
+        || value.contains(
+            part ->
+                part instanceof Scalar.Call call
+                    && call.function().body() instanceof Body.UserDefined);
   }
 
   private Inserted selected(Query query, Statement.Insert insert, ScalarBinder scalars) {

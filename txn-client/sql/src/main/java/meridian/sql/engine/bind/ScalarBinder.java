@@ -23,7 +23,6 @@ import meridian.sql.engine.tree.Scalar.Subquery.Use;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Ascii;
-import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.Collation;
 import meridian.sql.engine.types.DomainType;
 import meridian.sql.engine.types.Field;

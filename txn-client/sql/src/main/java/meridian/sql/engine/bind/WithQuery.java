@@ -158,7 +158,11 @@ final class WithQuery {
     Result initial = queries.bind(union.left(), outer);
     List<Field> fields =
         fields(initial).stream()
-            .map(one -> one.type().equals(UNKNOWN) ? new Field(one.name(), TEXT) : one)
+            .map(
+                one ->
+                    one.type().equals(UNKNOWN)
+                        ? new Field(one.name(), TEXT, NO_MODIFIER, one.collation(), one.origin())
+                        : one)
             .toList();
     Column previous = binder.newColumn(VOID, NO_MODIFIER);
     state = new State.Stepping(fields, previous);
@@ -173,7 +177,8 @@ final class WithQuery {
       if (!column.type().equals(fields.get(i).type())
           || column.modifier() != fields.get(i).modifier()) {
         throw SqlState.DATATYPE_MISMATCH.error(
-            "recursive query \"%s\" column %d has type %s in non-recursive term but type %s overall",
+            "recursive query \"%s\" column %d has type %s in non-recursive term but type %s"
+                + " overall",
             written.name(),
             i + 1,
             declared(fields.get(i).type(), fields.get(i).modifier()),
@@ -181,7 +186,8 @@ final class WithQuery {
       }
       if (column.collation() != fields.get(i).collation()) {
         throw SqlState.COLLATION_MISMATCH.error(
-            "recursive query \"%s\" column %d has collation \"%s\" in non-recursive term but collation \"%s\" overall",
+            "recursive query \"%s\" column %d has collation \"%s\" in non-recursive term but"
+                + " collation \"%s\" overall",
             written.name(), i + 1, fields.get(i).collation().label, column.collation().label);
       }
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import meridian.sql.engine.bind.Observer;
@@ -27,6 +28,10 @@ final class Bindings implements Observer {
 
   boolean isBound(Expr written) {
     return values.containsKey(written);
+  }
+
+  boolean contains(Predicate<Scalar> part) {
+    return values.values().stream().flatMap(List::stream).anyMatch(one -> one.contains(part));
   }
 
   Scalar value(Expr written) {

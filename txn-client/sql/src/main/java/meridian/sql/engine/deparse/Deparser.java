@@ -13,10 +13,10 @@ import meridian.sql.engine.schema.StoredQuery;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.PseudoType;
 import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.StatementParser;
 
 /// Prints stored texts as PostgreSQL does. A result is empty if the text has a rare form that is
@@ -31,12 +31,16 @@ public record Deparser(BoundCatalog catalog) {
           var subject = new Subject(catalog, stored.sql(), stored.relations());
           Query query = stored.tree();
           var _ = subject.binder.query(query);
-          String text =
-              written(
-                  new QueryText(subject, view.columns(), true).of(query, new Namespace()),
-                  isPretty);
-          requireSameColumns(view, text, subject);
-          return text;
+          return keepingMeaning(
+              subject,
+              () -> {
+                String text =
+                    written(
+                        new QueryText(subject, view.columns(), true).of(query, new Namespace()),
+                        isPretty);
+                requireSameColumns(view, text, subject);
+                return text;
+              });
         });
   }
 
@@ -48,8 +52,9 @@ public record Deparser(BoundCatalog catalog) {
         throw new Unprintable("a text with other columns");
       }
     } catch (SqlError refused) {
-      // A join with USING cannot name the schema of `citext`. The user's text would name it nowhere.
-      if (!subject.hasQualifiedExtension
+      // A join with USING cannot name the schema of `citext`. The user's text would name it
+      // nowhere.
+      if (!subject.usesHiddenExtension()
           || !refused.state().equals(SqlState.FEATURE_NOT_SUPPORTED.code())) {
         throw refused;
       }
@@ -82,9 +87,22 @@ public record Deparser(BoundCatalog catalog) {
                       range, row.equals(RecordType.RECORD) ? Range.Place.DOMAIN_VALUE : i));
             }
           }
-          return written(new ExpressionText(subject, new Namespace()).hidden(expression), isPretty);
+          var text = new ExpressionText(subject, new Namespace());
+          return keepingMeaning(subject, () -> written(text.hidden(expression), isPretty));
         });
   }
+
+  /// The user's own text, which replaces an unprintable one, does not name the schema of `citext`.
+  /// PostgreSQL would restore its comparisons as ones that respect case.
+  private static String keepingMeaning(Subject subject, Supplier<String> printing) {
+    try {
+      return printing.get();
+    } catch (Unprintable | SqlError failure) {
+      throw subject.usesHiddenExtension() ? new Irreplaceable() : failure;
+    }
+  }
+
+  private static final class Irreplaceable extends RuntimeException {}
 
   private static String written(Piece text, boolean isPretty) {
     var out = new Layout(isPretty);
@@ -97,6 +115,10 @@ public record Deparser(BoundCatalog catalog) {
       return Optional.of(stored).filter(StoredSql::isCurrent).map(_ -> printing.get());
     } catch (Unprintable | SqlError _) {
       return Optional.empty();
+    } catch (Irreplaceable _) {
+      throw SqlError.unsupported(
+          "printing this comparison of citext while its schema is not in the search path",
+          "add that schema to search_path, or dump the database with the SQL shell");
     }
   }
 }

@@ -247,10 +247,15 @@ record ExpressionText(Subject subject, Namespace names) {
         });
   }
 
-  /// Whether the comparisons of an operand must be spelled out, to name the schema of their operator.
+  /// Whether the comparisons of an operand must be spelled out, to name the schema of their
+  /// operator.
   private boolean mustRepeat(Expr operand, List<Expr> others) {
-    return !Scalars.isVolatile(subject.bindings.value(operand))
-        && others.stream().map(subject.bindings::value).anyMatch(subject::needsQualifiedEquality);
+    boolean must =
+        others.stream().map(subject.bindings::value).anyMatch(subject::needsQualifiedEquality);
+    if (must && Scalars.isVolatile(subject.bindings.value(operand))) {
+      throw new Unprintable("a volatile operand that would have to be repeated");
+    }
+    return must;
   }
 
   private Term equality(Expr left, Expr right) {
@@ -264,7 +269,11 @@ record ExpressionText(Subject subject, Namespace names) {
     if (keyword.equals("NULLIF") && mustRepeat(operands.getFirst(), operands.subList(1, 2))) {
       Expr first = operands.getFirst();
       return Term.enclosed(
-          "CASE WHEN ", equality(first, operands.getLast()), " THEN NULL ELSE ", shown(first), " END");
+          "CASE WHEN ",
+          equality(first, operands.getLast()),
+          " THEN NULL ELSE ",
+          shown(first),
+          " END");
     }
     return switch (keyword) {
       case "COALESCE", "GREATEST", "LEAST", "NULLIF", "GROUPING" ->

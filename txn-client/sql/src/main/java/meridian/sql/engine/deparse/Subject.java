@@ -32,9 +32,6 @@ final class Subject {
   /// By the number of a bound column, the column of an item of FROM that it stands for.
   final Map<Integer, Range.Place> places = new HashMap<>();
 
-  /// Whether the printed text names the schema of an operator or a function of `citext`.
-  boolean hasQualifiedExtension;
-
   private final List<Token> tokens;
 
   Subject(BoundCatalog catalog, String sql, Map<Long, List<StoredQuery.Column>> relations) {
@@ -55,13 +52,23 @@ final class Subject {
 
   /// Returns what must precede the name of an operator or a function if it is that of `citext`.
   Optional<String> extensionPrefix(String name, Scalar firstArgument) {
-    if (!(bindings.converted(firstArgument).orElse(firstArgument).type() instanceof CitextType type
-        && CitextFunctions.has(name))) {
-      return Optional.empty();
-    }
-    boolean isVisible = catalog.searches(type.schema());
-    hasQualifiedExtension |= !isVisible;
-    return Optional.of(isVisible ? "" : Identifiers.quoteIdent(type.schema()) + ".");
+    return bindings.converted(firstArgument).orElse(firstArgument).type() instanceof CitextType type
+            && CitextFunctions.has(name)
+        ? Optional.of(
+            catalog.searches(type.schema()) ? "" : Identifiers.quoteIdent(type.schema()) + ".")
+        : Optional.empty();
+  }
+
+  /// Whether the text calls an operator or a function of `citext` that needs its schema.
+  boolean usesHiddenExtension() {
+    return bindings.contains(
+        part ->
+            part instanceof Scalar.Call call
+                && !call.function().kind().isCast()
+                && !call.arguments().isEmpty()
+                && extensionPrefix(call.function().name(), call.arguments().getFirst())
+                    .filter(prefix -> !prefix.isEmpty())
+                    .isPresent());
   }
 
   /// Whether a value is compared with an operator of `citext` that needs its schema. Forms such as

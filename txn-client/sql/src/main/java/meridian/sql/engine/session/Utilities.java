@@ -195,13 +195,11 @@ final class Utilities {
       for (TableDefinition table : names.stored().all(TableDefinition.class)) {
         for (ConstraintDefinition one : table.constraints()) {
           if (Names.of(one).equals(name.getLast()) && names.of(table).schema().equals(schema)) {
-            found.put(new DeferredChecks.NamedKey(table.number(), one.name()), one);
+            found.put(new DeferredChecks.NamedKey(table, one.name()), one);
             for (TableDefinition partition : tree.family(table).stream().skip(1).toList()) {
               PartitionTree.copyOf(table, one, partition)
                   .ifPresent(
-                      copy ->
-                          found.put(
-                              new DeferredChecks.NamedKey(partition.number(), copy.name()), copy));
+                      copy -> found.put(new DeferredChecks.NamedKey(partition, copy.name()), copy));
             }
           }
         }

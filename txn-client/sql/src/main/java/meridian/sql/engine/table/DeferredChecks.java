@@ -12,14 +12,21 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.SqlError;
 
 /// The checks of keys that a transaction has put off until its commit, and the modes that SET
 /// CONSTRAINTS has given them.
 public final class DeferredChecks {
-  /// Identifies a constraint by the number of its table, and its stored name.
-  public record NamedKey(long table, String name) {}
+  /// A constraint of a table.
+  public record NamedKey(TableDefinition table, String name) {
+    /// A renamed table keeps its number, and a rewritten one its name.
+    private boolean matches(NamedKey other) {
+      return name.equals(other.name)
+          && (table.number() == other.table.number() || table.name().equals(other.table.name()));
+    }
+  }
 
   /// The effect of one SET CONSTRAINTS.
   private record Mode(Predicate<NamedKey> selects, boolean defers) {}
@@ -66,17 +73,18 @@ public final class DeferredChecks {
     if (KeyDoubt.violated(List.of(doubt), context).isEmpty()) {
       return;
     }
-    if (!defers(doubt)) {
+    if (!defers(doubt, context)) {
       throw doubt.error(context);
     }
     violated.add(doubt);
   }
 
-  private boolean defers(KeyDoubt doubt) {
-    return defers(doubt.table(), doubt.constraint());
+  private boolean defers(KeyDoubt doubt, StorageContext context) {
+    return defers(
+        context.catalog().stored().table(doubt.table()).orElseThrow(), doubt.constraint());
   }
 
-  private boolean defers(long table, ConstraintDefinition key) {
+  private boolean defers(TableDefinition table, ConstraintDefinition key) {
     ConstraintTiming timing = key.timing();
     return timing.isDeferrable()
         && modes.reversed().stream()
@@ -117,7 +125,7 @@ public final class DeferredChecks {
   ///
   /// @param keys empty for all constraints
   public void setMode(Set<NamedKey> keys, boolean defers) {
-    modes.add(new Mode(key -> keys.isEmpty() || keys.contains(key), defers));
+    modes.add(new Mode(key -> keys.isEmpty() || keys.stream().anyMatch(key::matches), defers));
   }
 
   /// Checks the keys that are no longer deferred, or else all of them.
@@ -126,7 +134,8 @@ public final class DeferredChecks {
     var later = new ArrayList<ForeignKey.Doubt>();
     under(context.catalog()).forEach(doubt -> (isFinal || !defers(doubt) ? due : later).add(doubt));
     Map<Boolean, List<KeyDoubt>> byDue =
-        violated.stream().collect(Collectors.partitioningBy(doubt -> isFinal || !defers(doubt)));
+        violated.stream()
+            .collect(Collectors.partitioningBy(doubt -> isFinal || !defers(doubt, context)));
     KeyDoubt.checkAll(Objects.requireNonNull(byDue.get(true)), context);
     refuseOrphans(due, context);
     ForeignKey.checkAll(due, context.storage(), context);

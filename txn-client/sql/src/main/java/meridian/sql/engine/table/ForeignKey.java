@@ -135,8 +135,8 @@ public final class ForeignKey {
       return (isOfParent ? key.parent : key.child).number();
     }
 
-    long childTable() {
-      return key.child.number();
+    TableDefinition childTable() {
+      return key.child.description().definition();
     }
 
     /// The search of the other table, which decides it if the constraint holds.

@@ -30,7 +30,7 @@ public record Derivation(Collation collation, boolean isExplicit) {
   }
 
   public static Derivation of(Scalar value) {
-    if (!Scalars.isCollatable(value)) {
+    if (!hasCollation(value)) {
       return DEFAULT;
     }
     return switch (value) {
@@ -53,11 +53,17 @@ public record Derivation(Collation collation, boolean isExplicit) {
     };
   }
 
+  /// A literal with a COLLATE clause has a collation even before it has a type.
+  private static boolean hasCollation(Scalar value) {
+    return Scalars.isCollatable(value)
+        || (value instanceof Scalar.Call call && Forms.collationOf(call.function()).isPresent());
+  }
+
   private static Derivation inherited(Scalar value) {
     Collation own = Collation.of(value.type());
     boolean isOfDomain = value.type() instanceof DomainType && own != Collation.DEFAULT;
     List<Scalar> operands = value.operands();
-    return isOfDomain || operands.stream().noneMatch(Scalars::isCollatable)
+    return isOfDomain || operands.stream().noneMatch(Derivation::hasCollation)
         ? implicit(own)
         : ofAll(operands);
   }

@@ -153,3 +153,5 @@ INSERT INTO own (next, root) VALUES (DEFAULT, nextval('own_id_seq')), (nextval('
 INSERT INTO own (root) SELECT currval('own_id_seq') RETURNING *
 MERGE INTO own USING (VALUES (0), (-1)) v (n) ON id = n WHEN NOT MATCHED THEN INSERT (root) VALUES (currval('own_id_seq'))
 SELECT * FROM own
+CREATE FUNCTION own_id() RETURNS bigint LANGUAGE sql STABLE AS $$ SELECT currval('own_id_seq') $$
+INSERT INTO own (root) VALUES (own_id()) RETURNING *

@@ -77,3 +77,5 @@ SELECT 1 UNION ALL SELECT '2' COLLATE "C"
 SELECT ROW('a' COLLATE "C"), to_json(ROW('a' COLLATE "C")), 'a' COLLATE "C" IS NULL, CASE 'a' COLLATE "C" WHEN 'a' THEN 1 END
 CREATE VIEW open_literal AS SELECT upper('é' COLLATE "C") AS a, 'b' COLLATE "C" AS b, 'a'::char(3) = 'a ' COLLATE "C" AS c, 1 = '1' COLLATE "C" AS d
 SELECT pg_get_viewdef('open_literal'), pg_get_viewdef('open_literal', true), * FROM open_literal
+SELECT upper(concat('é' COLLATE "C", 1)), upper(format('%s', 'é' COLLATE "C"))
+WITH RECURSIVE r (x, n) AS (SELECT 'é' COLLATE "C", 1 UNION ALL SELECT x || 'a', n + 1 FROM r WHERE n < 2) SELECT upper(x) FROM r
