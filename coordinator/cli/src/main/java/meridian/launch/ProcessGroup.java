@@ -62,10 +62,14 @@ public final class ProcessGroup implements AutoCloseable {
     open.forEach(ChildProcess::close);
   }
 
-  /// Sends SIGKILL to all processes, and waits for them to exit.
+  /// Sends SIGKILL to all processes, and waits for them to exit. A killed process cannot stop those
+  /// that it has started, so they get the signal too.
   @Override
   public synchronized void close() {
+    List<ProcessHandle> descendants =
+        open.stream().flatMap(child -> child.process().descendants()).toList();
     open.forEach(child -> child.process().destroyForcibly());
+    descendants.forEach(ProcessHandle::destroyForcibly);
     open.forEach(ChildProcess::close);
     open.clear();
   }

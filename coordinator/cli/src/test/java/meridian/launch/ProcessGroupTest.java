@@ -29,6 +29,23 @@ class ProcessGroupTest {
   }
 
   @Test
+  void closingKillsTheProcessesThatAChildHasStarted() throws Exception {
+    ProcessHandle grandchild;
+    try (var group = new ProcessGroup(folder)) {
+      ChildProcess child =
+          group.start("a", new ProcessBuilder("sh"), "-c", "sleep 600 & echo started; wait");
+      child.awaitOutput("started", LIMIT);
+      grandchild = child.process().children().findFirst().orElseThrow();
+    }
+    // An orphan stays listed until it is reaped, but loses its command at once.
+    long deadline = System.nanoTime() + LIMIT.toNanos();
+    while (grandchild.info().command().isPresent() && System.nanoTime() < deadline) {
+      Thread.sleep(10);
+    }
+    assertTrue(grandchild.info().command().isEmpty());
+  }
+
+  @Test
   void waitingReportsAnExitWithItsCodeAndOutput() throws Exception {
     try (var group = new ProcessGroup(folder)) {
       ChildProcess child =
