@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.e2e.RandomEtcdRequests.Request;
 import meridian.gateway.etcd.TestClient;
 import meridian.gateway.etcd.TestEtcd;
@@ -43,6 +44,11 @@ final class EtcdComparison {
   private static final int DIFFERENCES_MAX = 5;
   private static final ByteString ZERO = bytes("\0");
   private static final ByteString SENTINEL = bytes("s");
+  private static final Request READ_ALL =
+      new Request(
+          "KV/Range",
+          RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build(),
+          RangeResponse.getDefaultInstance());
   private static final Comparator<ByteString> BYTES =
       ByteString.unsignedLexicographicalComparator();
 
@@ -71,6 +77,7 @@ final class EtcdComparison {
       etcd.restart("data", etcd.url(), "--max-request-bytes=" + (3 << 19));
       real = cluster.connectTo(URI.create(etcd.url()).getPort());
       List<TestClient> gateways = List.of(cluster.connect(0), cluster.connect(1));
+      gateways.forEach(EtcdComparison::awaitFirstAnswer);
       ours = gateways.getFirst();
       readAll();
       compare(
@@ -101,9 +108,16 @@ final class EtcdComparison {
     assertTrue(outcomes.get("KV/Txn") > count / 10, outcomes::toString);
   }
 
+  /// The first request opens the key space, which can outlast its timeout in a new, busy JVM.
+  private static void awaitFirstAnswer(TestClient gateway) {
+    assertTrue(
+        Stream.generate(() -> answer(gateway, READ_ALL, READ_ALL.message()))
+            .limit(10)
+            .anyMatch(Message.class::isInstance));
+  }
+
   private void readAll() {
-    var all = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build();
-    compare(new Request("KV/Range", all, RangeResponse.getDefaultInstance()));
+    compare(READ_ALL);
   }
 
   private static TestClient.Stream<WatchResponse> watchAll(TestClient client) {
