@@ -193,7 +193,7 @@
                     <excludes>
                       <exclude>module-info.class</exclude>
                       <exclude>google/protobuf/**</exclude>
-                      <exclude>*.proto</exclude>
+                      <exclude>**/*.proto</exclude>
                       <exclude>*.binpb</exclude>
                       <!-- Signatures, indexes, notices (which THIRD-PARTY.txt contains) and manifests. The
                            transformer below still copies this module's own manifest. -->
