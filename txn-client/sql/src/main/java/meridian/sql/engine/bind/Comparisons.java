@@ -103,10 +103,13 @@ record Comparisons(ScalarBinder scalars) {
   private static Call withUnfoldedNulls(Call pair) {
     return (Call)
         pair.map(
-            field ->
-                field instanceof Constant constant && constant.value() == null
-                    ? new Call(Forms.UNFOLDED, field.type(), field)
-                    : field);
+            field -> foldsToNull(field) ? new Call(Forms.UNFOLDED, field.type(), field) : field);
+  }
+
+  private static boolean foldsToNull(Scalar value) {
+    return value instanceof Call call
+        ? call.function().isStrict() && call.arguments().stream().anyMatch(Comparisons::foldsToNull)
+        : value instanceof Constant constant && constant.value() == null;
   }
 
   /// Compares a value or a row constructor with the columns of a subquery.

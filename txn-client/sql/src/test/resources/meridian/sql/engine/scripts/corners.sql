@@ -106,3 +106,6 @@ CALL one(1 / 0)
 CREATE TABLE top (a int CHECK (a > 0)) PARTITION BY LIST (a)
 CREATE TABLE middle (a int)
 ALTER TABLE top ATTACH PARTITION middle FOR VALUES FROM (1) TO (2)
+SELECT (1 / z, 1) >= (z + NULL, 2) FROM (SELECT 0 AS z OFFSET 0) t
+SELECT (1, 1 / z) < (1, abs(z + NULL)) FROM (SELECT 0 AS z OFFSET 0) t
+SELECT (ROW(substr(c0, 0, c1), 3) >= ROW("substring"(NULL, c1, 1), ' +42')) FROM (SELECT 'a'::text AS c0, -7 AS c1 OFFSET 0) t
