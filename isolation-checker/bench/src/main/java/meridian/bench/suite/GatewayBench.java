@@ -66,7 +66,7 @@ public record GatewayBench(
       sides.put("postgres", overSocket(postgres.address()));
       if (peer.isPresent()) {
         String address = startGateway(peer.get().servers()).address();
-        load("peerGateway", address, "dtpg");
+        load("peerGateway", address + loadOptions(address), "dtpg");
         sides.put("peerGateway", overSocket(address));
         sides.put("peerJdbc", overJdbc(peer.get().servers(), peer.get().libraries()));
       }
@@ -146,6 +146,15 @@ public record GatewayBench(
         name, time -> Loop.run(runner, RECORDS, workload, GRPC_CLIENTS, time).perSecond());
   }
 
+  /// Up to release 0.5.0, a COPY of pgbench's size needs a setting that later releases reject.
+  private String loadOptions(String address) throws IOException, InterruptedException {
+    String settings =
+        ChildProcess.run(
+            List.of(programs.resolve("psql").toString(), "-XAtc", "SHOW ALL", address),
+            servers.folder());
+    return settings.contains("meridian.copy") ? " options='-c meridian.copy=pieces'" : "";
+  }
+
   private void load(String name, String address, String steps)
       throws BenchmarkException, IOException, InterruptedException {
     progress.startPhase("%s: loading scale %d".formatted(name, scale));
@@ -184,10 +193,10 @@ public record GatewayBench(
         Files.writeString(
             folder.resolve("idle.sql"),
             """
-        SELECT abalance FROM pgbench_accounts WHERE aid = 1;
-        \\shell printf +
-        \\sleep 600 s
-        """);
+            SELECT abalance FROM pgbench_accounts WHERE aid = 1;
+            \\shell printf +
+            \\sleep 600 s
+            """);
     List<ProcessHandle> process = List.of(gateway.process().toHandle());
     double before = LiveHeap.kibibytes(process, folder);
     try (ChildProcess idle =
