@@ -233,7 +233,7 @@ class SchemaObjectsTest extends Cases {
         "create view v as select e = 'ada' as a, nullif(e, 'ADA') is null as b, nullif(e, ''),"
             + " case e when 'ada'::text then 1 when 'ADA' then 2 end,"
             + " (1, e) is not distinct from (1, 'ADA') as c from u",
-        "create view joined as select e = 'ada' as a from u join u other using (e)",
+        "create view joined as select e from u join u other using (e)",
         "create view drawn as select nullif((e || random())::citext, 'ADA') from u",
         "create view rare as select json_array(e), e = 'ada' as a from u",
         "set search_path = ''",
@@ -247,7 +247,7 @@ class SchemaObjectsTest extends Cases {
     fails("0A000", "search path", "select pg_get_viewdef('public.drawn')");
     fails("0A000", "search path", "select pg_get_viewdef('public.rare')");
     fails("23514", "guarded", "insert into public.guarded values ('ROOT')");
-    gives("1", "select 1 where pg_get_viewdef('public.joined') like '%OPERATOR(public.=)%'");
+    fails("0A000", "search path", "select pg_get_viewdef('public.joined')");
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import meridian.sql.engine.bind.Observer;
 import meridian.sql.engine.bind.Output;
 import meridian.sql.engine.tree.Scalar;
@@ -32,6 +33,11 @@ final class Bindings implements Observer {
 
   boolean contains(Predicate<Scalar> part) {
     return values.values().stream().flatMap(List::stream).anyMatch(one -> one.contains(part));
+  }
+
+  /// Returns the columns of all joins with USING or NATURAL.
+  Stream<Output> allMerged() {
+    return merges.values().stream().flatMap(List::stream);
   }
 
   Scalar value(Expr written) {

@@ -13,7 +13,6 @@ import meridian.sql.engine.schema.StoredQuery;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.PseudoType;
 import meridian.sql.engine.types.RecordType;
-import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
@@ -38,26 +37,17 @@ public record Deparser(BoundCatalog catalog) {
                     written(
                         new QueryText(subject, view.columns(), true).of(query, new Namespace()),
                         isPretty);
-                requireSameColumns(view, text, subject);
+                requireSameColumns(view, text);
                 return text;
               });
         });
   }
 
   /// A dump restores the printed text, so it must give the columns of the view.
-  private void requireSameColumns(ViewDefinition view, String text, Subject subject) {
-    try {
-      List<Field> fields = new Normalizer(catalog, NeutralContext.INSTANCE).query(text).fields();
-      if (!fields.equals(catalog.view(view).rowType().fields().orElseThrow())) {
-        throw new Unprintable("a text with other columns");
-      }
-    } catch (SqlError refused) {
-      // A join with USING cannot name the schema of `citext`. The user's text would name it
-      // nowhere.
-      if (!subject.usesHiddenExtension()
-          || !refused.state().equals(SqlState.FEATURE_NOT_SUPPORTED.code())) {
-        throw refused;
-      }
+  private void requireSameColumns(ViewDefinition view, String text) {
+    List<Field> fields = new Normalizer(catalog, NeutralContext.INSTANCE).query(text).fields();
+    if (!fields.equals(catalog.view(view).rowType().fields().orElseThrow())) {
+      throw new Unprintable("a text with other columns");
     }
   }
 

@@ -61,14 +61,15 @@ final class Subject {
 
   /// Whether the text calls an operator or a function of `citext` that needs its schema.
   boolean usesHiddenExtension() {
-    return bindings.contains(
-        part ->
-            part instanceof Scalar.Call call
-                && !call.function().kind().isCast()
-                && !call.arguments().isEmpty()
-                && extensionPrefix(call.function().name(), call.arguments().getFirst())
-                    .filter(prefix -> !prefix.isEmpty())
-                    .isPresent());
+    return bindings.allMerged().anyMatch(column -> needsQualifiedEquality(column.value()))
+        || bindings.contains(
+            part ->
+                part instanceof Scalar.Call call
+                    && !call.function().kind().isCast()
+                    && !call.arguments().isEmpty()
+                    && extensionPrefix(call.function().name(), call.arguments().getFirst())
+                        .filter(prefix -> !prefix.isEmpty())
+                        .isPresent());
   }
 
   /// Whether a value is compared with an operator of `citext` that needs its schema. Forms such as
