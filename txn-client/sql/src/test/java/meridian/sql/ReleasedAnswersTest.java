@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /// Replays statements that the driver of release 0.3.0 answered. Each line of the file has a
 /// statement, that release's answer, and that of PostgreSQL 15: labels, JDBC types and rows. A
-/// fourth field is the error with which the engine refuses the statement instead.
+/// fourth field is the error with which the engine refuses the statement instead, or the answer of
+/// a later release of PostgreSQL whose addition the engine accepts.
 @Tag("slow")
 class ReleasedAnswersTest {
   @Test

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -142,7 +143,9 @@ final class ChangeBinder {
     return new Inserted(
         new Relation.Values(
             order.stream().map(all::get).toList(),
-            rows.stream().map(row -> order.stream().map(row::get).toList()).toList()),
+            rows.stream()
+                .map(row -> order.stream().map(at -> Objects.requireNonNull(row.get(at))).toList())
+                .toList()),
         columns);
   }
 

@@ -132,8 +132,9 @@ record Coercions(Context context, Parameters parameters, Observer observer) {
     }
     if (value instanceof Call call
         && value.type().equals(UNKNOWN)
-        && Forms.collationOf(call.function()).orElse(null) instanceof Collation collation) {
+        && Forms.collationOf(call.function()).isPresent()) {
       // COLLATE leaves the type of a literal open, and has no effect if that is not a text.
+      Collation collation = Forms.collationOf(call.function()).orElseThrow();
       Scalar operand = call.arguments().getFirst();
       Scalar converted = reported(operand, convert(operand, target, modifier, kind));
       return Scalars.isCollatable(converted) ? Scalars.collated(converted, collation) : converted;

@@ -107,9 +107,11 @@ record Comparisons(ScalarBinder scalars) {
   }
 
   private static boolean foldsToNull(Scalar value) {
-    return value instanceof Call call
-        ? call.function().isStrict() && call.arguments().stream().anyMatch(Comparisons::foldsToNull)
-        : value instanceof Constant constant && constant.value() == null;
+    if (value instanceof Call call) {
+      return call.function().isStrict()
+          && call.arguments().stream().anyMatch(Comparisons::foldsToNull);
+    }
+    return value instanceof Constant constant && constant.value() == null;
   }
 
   /// Compares a value or a row constructor with the columns of a subquery.

@@ -91,8 +91,9 @@ final class Projection {
   }
 
   private static boolean isLiteral(Scalar value) {
-    return value instanceof Scalar.Call call && Forms.collationOf(call.function()).isPresent()
-        ? isLiteral(call.arguments().getFirst())
-        : value instanceof Scalar.Constant || value instanceof Scalar.Parameter;
+    if (value instanceof Scalar.Call call && Forms.collationOf(call.function()).isPresent()) {
+      return isLiteral(call.arguments().getFirst());
+    }
+    return value instanceof Scalar.Constant || value instanceof Scalar.Parameter;
   }
 }
