@@ -12,7 +12,7 @@ import meridian.model.Limits;
 final class RepeatedDraws {
   private static final int RECORDED_MAX = 4 * Limits.TXN_KEYS_MAX;
 
-  private Map<Long, Queue<Long>> recorded = new HashMap<>();
+  private Map<Long, Queue<Long>> recorded = Map.of();
   private Map<Long, Queue<Long>> spare = Map.of();
   private int count;
 
@@ -21,6 +21,9 @@ final class RepeatedDraws {
     long taken = earlier == null || earlier.isEmpty() ? fresh.getAsLong() : earlier.remove();
     if (count < RECORDED_MAX) {
       count++;
+      if (recorded.isEmpty()) {
+        recorded = new HashMap<>(); // Most transactions draw nothing.
+      }
       recorded.computeIfAbsent(sequence, _ -> new ArrayDeque<>()).add(taken);
     }
     return taken;

@@ -34,7 +34,8 @@ public final class DeferredChecks {
   /// How many checks may wait before those that already pass are dropped.
   private static final int PENDING_MIN = 10_000;
 
-  private final List<Mode> modes = new ArrayList<>();
+  /// A change replaces the list, so that a savepoint can keep it.
+  private List<Mode> modes = List.of();
 
   /// Checking replaces the list, so that a savepoint can keep the old one.
   private List<ForeignKey.Doubt> pending = new ArrayList<>();
@@ -48,7 +49,7 @@ public final class DeferredChecks {
   private LongPredicate isSuspended = _ -> false;
 
   /// The tables that have changed while they were suspended.
-  private final Set<Long> unchecked = new HashSet<>();
+  private Set<Long> unchecked = Set.of();
 
   /// Names the tables whose changes neither cascade nor are checked before the commit, as after
   /// DISABLE TRIGGER ALL.
@@ -97,7 +98,8 @@ public final class DeferredChecks {
   /// Defers a doubt. It must be called when an immediate one would be checked.
   public void add(ForeignKey.Doubt doubt, StorageContext context) {
     pending.add(doubt);
-    if (isSuspended(doubt)) {
+    if (isSuspended(doubt) && !unchecked.contains(doubt.changedTable())) {
+      unchecked = new HashSet<>(unchecked);
       unchecked.add(doubt.changedTable());
     }
     if (pending.size() > pendingMax) {
@@ -125,11 +127,15 @@ public final class DeferredChecks {
   ///
   /// @param keys empty for all constraints
   public void setMode(Set<NamedKey> keys, boolean defers) {
+    modes = new ArrayList<>(modes);
     modes.add(new Mode(key -> keys.isEmpty() || keys.stream().anyMatch(key::matches), defers));
   }
 
   /// Checks the keys that are no longer deferred, or else all of them.
   public void check(boolean isFinal, StorageContext context) {
+    if (isEmpty()) {
+      return;
+    }
     var due = new ArrayList<ForeignKey.Doubt>();
     var later = new ArrayList<ForeignKey.Doubt>();
     under(context.catalog()).forEach(doubt -> (isFinal || !defers(doubt) ? due : later).add(doubt));
@@ -203,13 +209,13 @@ public final class DeferredChecks {
     int size = pending.size();
     List<KeyDoubt> keys = violated;
     int keyCount = violated.size();
-    int modeCount = modes.size();
+    List<Mode> keptModes = modes;
     return () -> {
       pending = list;
       pending.subList(size, pending.size()).clear();
       violated = keys;
       violated.subList(keyCount, violated.size()).clear();
-      modes.subList(modeCount, modes.size()).clear();
+      modes = keptModes;
     };
   }
 }
