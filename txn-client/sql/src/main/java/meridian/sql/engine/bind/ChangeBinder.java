@@ -129,8 +129,7 @@ final class ChangeBinder {
     var order = new LinkedHashSet<>(target.positions(insert.columns()));
     order.retainAll(rows.getFirst().keySet());
     // A call such as `currval` can tell when the defaults are computed. PostgreSQL computes a
-    // single
-    // row in the order of its columns, and otherwise the defaults after the values of each row.
+    // single row in the order of its columns. With several rows, each row's defaults come last.
     if (rows.stream().flatMap(row -> row.values().stream()).anyMatch(ChangeBinder::maySeeDraws)) {
       if (rows.size() == 1) {
         order.clear();
