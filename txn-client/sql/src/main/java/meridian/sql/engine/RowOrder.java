@@ -16,14 +16,13 @@ import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Context;
 
 /// Decides how far the source of a change may run ahead of the change itself. PostgreSQL takes one
 /// row at a time, but only many rows together can share their round trips.
 record RowOrder(Command plan, Dependencies dependencies, Context context) {
-  private static final Set<String> ON_SEQUENCES = Set.of("nextval", "currval", "lastval", "setval");
-
   /// Whether a trigger or a value of a sequence would show that rows were computed early.
   boolean isObservable() {
     List<Change> changes = plan.allChanges();
@@ -123,13 +122,13 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
 
   private static boolean usesSequences(Relation rows) {
     var alone = new Command(new Command.Query(rows, List.of()), new LinkedHashMap<>());
-    return !Collections.disjoint(new Dependencies(alone).volatiles, ON_SEQUENCES);
+    return !Collections.disjoint(new Dependencies(alone).volatiles, Scalars.ON_SEQUENCES);
   }
 
   private boolean usesSequences(Definition.Routine function, Set<Long> seen) {
     String body = function.source().body().toLowerCase(Locale.ROOT);
     return seen.add(function.number())
-        && (ON_SEQUENCES.stream().anyMatch(body::contains)
+        && (Scalars.ON_SEQUENCES.stream().anyMatch(body::contains)
             || new RoutineCatalog(stored())
                 .functions().stream()
                     .filter(other -> body.contains(unqualified(other)))

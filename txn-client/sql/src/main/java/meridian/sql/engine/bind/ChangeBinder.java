@@ -10,14 +10,12 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.EnumSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.Relation;
@@ -126,16 +124,12 @@ final class ChangeBinder {
       width = row.size();
       rows.add(target.inserted(row, insert, scalars));
     }
-    var order = new LinkedHashSet<>(target.positions(insert.columns()));
-    order.retainAll(rows.getFirst().keySet());
-    // A call such as `currval` can tell when the defaults are computed. PostgreSQL computes a
-    // single row in the order of its columns. With several rows, each row's defaults come last.
-    if (rows.stream().flatMap(row -> row.values().stream()).anyMatch(ChangeBinder::maySeeDraws)) {
-      if (rows.size() == 1) {
-        order.clear();
-      }
-      rows.forEach(row -> order.addAll(withDefaults(row).keySet()));
+    // A sequence reveals the order of evaluation. As in PostgreSQL, a single row is computed in the
+    // order of the table's columns. Several are computed as written, each before its defaults.
+    if (rows.size() == 1) {
+      return new Inserted(Relation.Values.UNIT, rows.getFirst());
     }
+    List<Integer> order = target.written(insert, width);
     List<Column> all = target.newRow();
     var columns = new TreeMap<Integer, Scalar>();
     order.forEach(position -> columns.put(position, all.get(position)));
@@ -146,15 +140,6 @@ final class ChangeBinder {
                 .map(row -> order.stream().map(at -> Objects.requireNonNull(row.get(at))).toList())
                 .toList()),
         columns);
-  }
-
-  /// A user's function can call `currval` even if it is declared STABLE.
-  private static boolean maySeeDraws(Scalar value) {
-    return Scalars.isVolatile(value)
-        || value.contains(
-            part ->
-                part instanceof Scalar.Call call
-                    && call.function().body() instanceof Body.UserDefined);
   }
 
   private Inserted selected(Query query, Statement.Insert insert, ScalarBinder scalars) {

@@ -247,10 +247,7 @@ record Target(
   /// @param row its empty values stand for DEFAULT
   SortedMap<Integer, Scalar> inserted(
       List<Optional<Scalar>> row, Statement.Insert insert, ScalarBinder scalars) {
-    List<? extends Expr> columns =
-        !insert.columns().isEmpty()
-            ? insert.columns()
-            : fields().stream().map(one -> new Expr.Name(0, List.of(one.name()))).toList();
+    List<? extends Expr> columns = columnsOf(insert);
     if (row.size() > columns.size()) {
       throw SqlState.SYNTAX_ERROR.error("INSERT has more expressions than target columns");
     }
@@ -258,6 +255,28 @@ record Target(
       throw SqlState.SYNTAX_ERROR.error("INSERT has more target columns than expressions");
     }
     return assigned(columns, row, this::nullOf, insert.overriding(), scalars);
+  }
+
+  /// Returns the positions that the rows of an INSERT fill, in the order of their values. It leaves
+  /// out an identity column that takes its default whatever they say.
+  List<Integer> written(Statement.Insert insert, int width) {
+    return columnsOf(insert).stream()
+        .limit(width)
+        .map(this::position)
+        .distinct()
+        .filter(position -> !ignoresValues(position, insert.overriding()))
+        .toList();
+  }
+
+  private boolean ignoresValues(int position, String overriding) {
+    return filling(position) instanceof ColumnDefinition.Filling.Identity identity
+        && (overriding.contains("USER") || (identity.isAlways() && overriding.isEmpty()));
+  }
+
+  private List<? extends Expr> columnsOf(Statement.Insert insert) {
+    return !insert.columns().isEmpty()
+        ? insert.columns()
+        : fields().stream().map(one -> new Expr.Name(0, List.of(one.name()))).toList();
   }
 
   private Scalar nullOf(int position) {

@@ -257,7 +257,8 @@ record Columns(Draft draft) {
         part ->
             part instanceof Scalar.Call call
                 && call.function().volatility() != Overload.Volatility.IMMUTABLE
-                && !call.is(Forms.CHECK))) {
+                && !call.is(Forms.CHECK)
+                && !call.is(Forms.UNFOLDED))) {
       throw SqlState.INVALID_OBJECT_DEFINITION.error(
           "functions in %s must be marked IMMUTABLE", place);
     }

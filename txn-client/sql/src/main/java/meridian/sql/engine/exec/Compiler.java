@@ -59,10 +59,12 @@ public final class Compiler {
       case Relation.Values values -> Streaming.values(this, values);
       case Relation.Filter(var input, var condition) ->
           Streaming.filter(
-              compile(input), over(input).compile(condition), !Scalars.isVolatile(condition));
+              inputOf(List.of(condition), input),
+              over(input).compile(condition),
+              !Scalars.isVolatile(condition));
       case Relation.Project(var input, var definitions) ->
           Streaming.project(
-              compile(input),
+              inputOf(valuesOf(definitions), input),
               over(input).compile(valuesOf(definitions)),
               valuesOf(definitions).stream().noneMatch(Scalars::isVolatile));
       case Relation.Append append ->
@@ -88,6 +90,17 @@ public final class Compiler {
         yield frame -> ((Operator) requireNonNull(frame.slots()[slot])).open(frame);
       }
     };
+  }
+
+  /// Compiles the input of some expressions. PostgreSQL computes a row completely before the next,
+  /// which a sequence reveals if both they and the input use it.
+  private Operator inputOf(List<Scalar> expressions, Relation input) {
+    Operator rows = compile(input);
+    boolean isObservable =
+        expressions.stream().anyMatch(Scalars::mayUseSequences)
+            && input.mayUseSequences()
+            && (input.isVolatile() || expressions.stream().anyMatch(Scalars::isVolatile));
+    return isObservable ? Streaming.rowByRow(rows) : rows;
   }
 
   /// Returns the slot of a frame in which a plan finds a column that its caller supplies.

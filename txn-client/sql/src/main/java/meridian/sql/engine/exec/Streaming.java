@@ -61,6 +61,25 @@ final class Streaming {
     };
   }
 
+  /// Returns batches of one row, so that the input never runs ahead of its reader.
+  static Operator rowByRow(Operator input) {
+    return new Operator() {
+      @Override
+      public Batches open(Frame frame) {
+        return singly(input.open(frame));
+      }
+
+      @Override
+      public Batches first(long count, Frame frame) {
+        return singly(input.first(count, frame));
+      }
+
+      private static Batches singly(Batches rows) {
+        return _ -> rows.next(1);
+      }
+    };
+  }
+
   /// Ends a batch early if its computed texts are long, since no account limits a batch's memory.
   private static Batches projected(Batches input, Evaluator[] values, boolean isPure, Frame frame) {
     var error = new DeferredError(isPure);

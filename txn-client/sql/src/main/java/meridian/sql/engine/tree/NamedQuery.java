@@ -9,6 +9,7 @@ public final class NamedQuery {
   private final boolean isMaterialized;
   private final boolean isVolatile;
   private final boolean callsVolatileRoutine;
+  private final boolean mayUseSequences;
   private final BitSet outerColumns;
 
   /// @param isMaterialized whether it must stay apart from the query that uses it
@@ -16,6 +17,7 @@ public final class NamedQuery {
     this.rows = rows;
     this.isVolatile = rows.isVolatile();
     this.callsVolatileRoutine = isVolatile && rows.callsVolatileRoutine();
+    this.mayUseSequences = rows.mayUseSequences();
     this.isMaterialized = isMaterialized || isVolatile || locksRows(rows);
     this.outerColumns = rows.outerColumns();
   }
@@ -30,6 +32,10 @@ public final class NamedQuery {
 
   public boolean isVolatile() {
     return isVolatile;
+  }
+
+  boolean mayUseSequences() {
+    return mayUseSequences;
   }
 
   boolean callsVolatileRoutine() {

@@ -342,6 +342,15 @@ public sealed interface Relation {
     return found[0];
   }
 
+  /// Whether any of its expressions, at any depth, [may use a sequence][Scalars#mayUseSequences].
+  default boolean mayUseSequences() {
+    boolean[] found = {this instanceof Shared shared && shared.query.mayUseSequences()};
+    forEach(
+        input -> found[0] = found[0] || input.mayUseSequences(),
+        scalar -> found[0] = found[0] || Scalars.mayUseSequences(scalar));
+    return found[0];
+  }
+
   /// Whether its operators, without their subqueries, call a volatile function of the user.
   default boolean callsVolatileRoutine() {
     boolean[] found = {this instanceof Shared shared && shared.query.callsVolatileRoutine()};

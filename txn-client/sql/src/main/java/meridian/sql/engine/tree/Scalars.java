@@ -6,6 +6,7 @@ import static meridian.sql.engine.types.IntegerType.INT4;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
@@ -21,6 +22,9 @@ import meridian.sql.engine.types.Type;
 
 /// Builds and inspects expressions.
 public final class Scalars {
+  /// The names of the functions that read or change a sequence.
+  public static final Set<String> ON_SEQUENCES = Set.of("nextval", "currval", "lastval", "setval");
+
   private Scalars() {}
 
   public static Scalar not(Scalar condition) {
@@ -110,6 +114,20 @@ public final class Scalars {
             switch (part) {
               case Call call -> call.function().volatility() == Overload.Volatility.VOLATILE;
               case Subquery subquery -> subquery.rows().isVolatile();
+              default -> false;
+            });
+  }
+
+  /// Whether it may draw from a sequence, or show what has been drawn. A user's function can do
+  /// that even if it is declared STABLE.
+  public static boolean mayUseSequences(Scalar scalar) {
+    return scalar.contains(
+        part ->
+            switch (part) {
+              case Call(var function, _, _, _) when function.body() instanceof Body.UserDefined ->
+                  function.volatility() != Overload.Volatility.IMMUTABLE;
+              case Call call -> ON_SEQUENCES.contains(call.function().name());
+              case Subquery subquery -> subquery.rows().mayUseSequences();
               default -> false;
             });
   }

@@ -109,3 +109,8 @@ ALTER TABLE top ATTACH PARTITION middle FOR VALUES FROM (1) TO (2)
 SELECT (1 / z, 1) >= (z + NULL, 2) FROM (SELECT 0 AS z OFFSET 0) t
 SELECT (1, 1 / z) < (1, abs(z + NULL)) FROM (SELECT 0 AS z OFFSET 0) t
 SELECT (ROW(substr(c0, 0, c1), 3) >= ROW("substring"(NULL, c1, 1), ' +42')) FROM (SELECT 'a'::text AS c0, -7 AS c1 OFFSET 0) t
+CREATE TABLE null_pair (a int, b int, g bool GENERATED ALWAYS AS ((a, b) > (1, NULL)) STORED)
+CREATE INDEX ON null_pair (b) WHERE (a, b) > (1, NULL)
+INSERT INTO null_pair VALUES (0, 1), (1, 1), (2, 1), (2, NULL)
+SELECT * FROM null_pair
+SELECT a, b FROM null_pair WHERE (a, b) > (1, NULL)
