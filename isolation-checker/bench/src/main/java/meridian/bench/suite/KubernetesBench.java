@@ -17,7 +17,7 @@ import meridian.bench.cluster.ServerProcesses;
 import meridian.bench.peer.EtcdCluster;
 import meridian.bench.peer.EtcdExecutable;
 import meridian.bench.peer.KubeApiProcess;
-import meridian.bench.peer.KubeSecrets;
+import meridian.bench.peer.KubeConfigMaps;
 import meridian.bench.report.AlternatingComparison;
 import meridian.bench.report.AlternatingComparison.Side;
 
@@ -36,7 +36,7 @@ public record KubernetesBench(
   public record Setup(int objects, int objectBytes, int pageSize) {}
 
   private interface Figure {
-    double measure(KubeSecrets secrets, Duration time)
+    double measure(KubeConfigMaps objects, Duration time)
         throws BenchmarkException, IOException, InterruptedException;
   }
 
@@ -44,7 +44,7 @@ public record KubernetesBench(
   public void run(Optional<Path> etcd)
       throws BenchmarkException, IOException, InterruptedException {
     progress.startPhase("starting a gateway and kube-apiserver");
-    Map<String, KubeSecrets> stores = new LinkedHashMap<>();
+    Map<String, KubeConfigMaps> stores = new LinkedHashMap<>();
     try (KubeApiProcess ours = start(MeridianUnderTest.NAME, List.of(servers.startEtcdGateway()))) {
       stores.put(MeridianUnderTest.NAME, load(MeridianUnderTest.NAME, ours));
       if (etcd.isEmpty()) {
@@ -62,15 +62,19 @@ public record KubernetesBench(
   private KubeApiProcess start(String store, List<String> urls)
       throws BenchmarkException, IOException, InterruptedException {
     try {
-      return new KubeApiProcess(program, servers.folder().resolve("kube-" + store), urls);
+      return new KubeApiProcess(
+          program,
+          servers.folder().resolve("kube-" + store),
+          urls,
+          "--watch-cache-sizes=configmaps#0");
     } catch (GeneralSecurityException failure) {
       throw new BenchmarkException("kube-apiserver's keys are unusable: " + failure, failure);
     }
   }
 
-  private KubeSecrets load(String store, KubeApiProcess server)
+  private KubeConfigMaps load(String store, KubeApiProcess server)
       throws BenchmarkException, IOException, InterruptedException {
-    var secrets = new KubeSecrets(server, setup.objectBytes());
+    var objects = new KubeConfigMaps(server, setup.objectBytes());
     long startNanos = System.nanoTime();
     long loaded = 0;
     for (long step = 1; step <= LOAD_STEPS; step++) {
@@ -81,18 +85,18 @@ public record KubernetesBench(
       Runnable client =
           () -> {
             while (left.getAndDecrement() > 0) {
-              secrets.create();
+              objects.create();
             }
           };
       new WorkerThreads(CLIENTS, client).await();
     }
     results.put("loadSeconds." + store, secondsSince(startNanos));
-    return secrets;
+    return objects;
   }
 
-  private void measure(Map<String, KubeSecrets> stores)
+  private void measure(Map<String, KubeConfigMaps> stores)
       throws BenchmarkException, IOException, InterruptedException {
-    compare("listSeconds", stores, (secrets, _) -> listSeconds(secrets));
+    compare("listSeconds", stores, (objects, _) -> listSeconds(objects));
     compare("creates", stores, KubernetesBench::createsPerSecond);
     List<ProcessHandle> processes = servers.processes();
     results.put(
@@ -100,29 +104,29 @@ public record KubernetesBench(
         LiveHeap.kibibytes(processes, servers.folder()) / 1024 / processes.size());
   }
 
-  private void compare(String name, Map<String, KubeSecrets> stores, Figure figure)
+  private void compare(String name, Map<String, KubeConfigMaps> stores, Figure figure)
       throws BenchmarkException, IOException, InterruptedException {
     List<Side> sides = new ArrayList<>();
     stores.forEach(
-        (store, secrets) -> sides.add(new Side(store, time -> figure.measure(secrets, time))));
+        (store, objects) -> sides.add(new Side(store, time -> figure.measure(objects, time))));
     results.compare(name, sides);
   }
 
-  private double listSeconds(KubeSecrets secrets)
+  private double listSeconds(KubeConfigMaps objects)
       throws BenchmarkException, IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    secrets.list(setup.pageSize());
+    objects.list(setup.pageSize());
     return secondsSince(startNanos);
   }
 
-  private static double createsPerSecond(KubeSecrets secrets, Duration time)
+  private static double createsPerSecond(KubeConfigMaps objects, Duration time)
       throws BenchmarkException, InterruptedException {
     var created = new AtomicLong();
     long startNanos = System.nanoTime();
     Runnable client =
         () -> {
           do {
-            secrets.create();
+            objects.create();
             created.incrementAndGet();
           } while (System.nanoTime() - startNanos < time.toNanos());
         };

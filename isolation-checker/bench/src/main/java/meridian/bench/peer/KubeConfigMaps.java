@@ -15,38 +15,45 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.bench.BenchmarkException;
 
-/// Creates and lists Secrets in protobuf, as Kubernetes' controllers do. With JSON, the API
-/// server's encoding would hide the store's share of the time. Thread-safe.
-public final class KubeSecrets {
+/// Creates and lists ConfigMaps in protobuf, as Kubernetes' controllers do. With JSON, the API
+/// server's encoding would hide the store's share of the time. Secrets would not do, because the
+/// API server keeps all of them in its memory, even without a watch cache. Thread-safe.
+public final class KubeConfigMaps {
   private static final String PROTOBUF = "application/vnd.kubernetes.protobuf";
 
   /// Precedes each message, which is an envelope of a type (field 1) and an object (field 2).
   private static final ByteString MAGIC = ByteString.copyFromUtf8("k8s\0");
 
-  private static final ByteString SECRET = message(text("v1"), text("Secret"));
+  private static final ByteString TYPE = message(text("v1"), text("ConfigMap"));
+
+  private static final int BINARY_DATA = 3;
 
   private final KubeApiProcess server;
   private final int valueBytes;
   private final AtomicLong count = new AtomicLong();
 
-  public KubeSecrets(KubeApiProcess server, int valueBytes) {
+  public KubeConfigMaps(KubeApiProcess server, int valueBytes) {
     this.server = server;
     this.valueBytes = valueBytes;
   }
 
-  /// Creates a Secret with a random value. Consecutive ones have distant names.
+  /// Creates a ConfigMap with a random value. Consecutive ones have distant names.
   public void create() {
     long number = count.getAndIncrement();
     byte[] value = new byte[valueBytes];
     new SplittableRandom(number).nextBytes(value);
     ByteString metadata = message(text("s%016x".formatted(Long.reverse(number))));
-    ByteString secret = message(metadata, message(text("k"), ByteString.copyFrom(value)));
-    byte[] body = MAGIC.concat(message(SECRET, secret)).toByteArray();
+    ByteString data =
+        UnknownFieldSet.newBuilder()
+            .mergeLengthDelimitedField(BINARY_DATA, message(text("k"), ByteString.copyFrom(value)))
+            .build()
+            .toByteString();
+    byte[] body = MAGIC.concat(message(TYPE, message(metadata).concat(data))).toByteArray();
     try {
       var _ =
           send(
               server
-                  .request("secrets")
+                  .request("configmaps")
                   .header("Content-Type", PROTOBUF)
                   .POST(BodyPublishers.ofByteArray(body)));
     } catch (IOException failure) {
@@ -57,13 +64,13 @@ public final class KubeSecrets {
     }
   }
 
-  /// Lists all Secrets in pages, and fails unless they are as many as were created.
+  /// Lists all ConfigMaps in pages, and fails unless they are as many as were created.
   public void list(int pageSize) throws BenchmarkException, IOException, InterruptedException {
     long listed = 0;
     String next = "";
     do {
       String path =
-          "secrets?limit=%d&continue=%s"
+          "configmaps?limit=%d&continue=%s"
               .formatted(pageSize, URLEncoder.encode(next, StandardCharsets.UTF_8));
       UnknownFieldSet page = inner(send(server.request(path)), 2);
       listed += field(page, 2).size();
