@@ -52,6 +52,7 @@ public final class PreparedQuery {
   private final boolean callsVolatileRoutine;
   private final boolean showsOnlyExistence;
   private final boolean isPaced;
+  private final boolean ordersSequences;
   private final boolean allowsSeries;
   private final Series.Foresight foresight;
   private final long largestTable;
@@ -96,9 +97,11 @@ public final class PreparedQuery {
                 .allMatch(scan -> scan.access().index().equals(scan.table().indexes().getFirst()));
     var order = new RowOrder(plan, planned, context);
     this.isPaced = callsVolatileRoutine || order.isObservable();
+    this.ordersSequences = order.showsOrderOfDraws();
     this.allowsSeries = order.allowsSeries();
     this.foresight = callsVolatileRoutine ? Series.Foresight.NONE : order.foresight();
-    this.operator = new CommandOperator(plan, isPaced, new Compiler());
+    this.operator =
+        new CommandOperator(plan, isPaced, new Compiler(Optional.empty(), ordersSequences));
     this.showsOnlyExistence =
         result().isEmpty()
             && planned.routines.isEmpty()
@@ -345,7 +348,7 @@ public final class PreparedQuery {
             : Optional.empty();
     counts.ifPresent(
         all ->
-            new CommandOperator(plan, isPaced, new Compiler(all))
+            new CommandOperator(plan, isPaced, new Compiler(counts, ordersSequences))
                 .run(parameters, _ -> List.of(), context, memory)
                 .rows()
                 .forEach(_ -> {}));

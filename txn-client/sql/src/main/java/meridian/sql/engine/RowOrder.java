@@ -12,6 +12,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.change.Series;
+import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
@@ -23,12 +24,31 @@ import meridian.sql.engine.types.Context;
 /// Decides how far the source of a change may run ahead of the change itself. PostgreSQL takes one
 /// row at a time, but only many rows together can share their round trips.
 record RowOrder(Command plan, Dependencies dependencies, Context context) {
+  private static final Set<String> READS = Set.of("currval", "lastval");
+
   /// Whether a trigger or a value of a sequence would show that rows were computed early.
   boolean isObservable() {
     List<Change> changes = plan.allChanges();
     return (changes.size() > 1 && changes.stream().filter(this::mayFireTriggers).count() > 1)
         || (dependencies.volatiles.contains("nextval")
-            && changes.stream().anyMatch(change -> usesSequencesLater(change, true)));
+            && ((!plan.changes().isEmpty() && mayReadDraws(dependencies))
+                || changes.stream().anyMatch(change -> usesSequencesLater(change, true))));
+  }
+
+  /// Whether the results would show that one operator has drawn from a sequence ahead of another.
+  /// Mere draws for the rows of a table do not, since the order of those rows is open anyway.
+  boolean showsOrderOfDraws() {
+    return mayReadDraws(dependencies)
+        ? !Dependencies.HARMLESS.containsAll(
+            dependencies.volatiles.stream().filter(name -> !READS.contains(name)).toList())
+        : dependencies.volatiles.contains("nextval") && dependencies.scans.isEmpty();
+  }
+
+  /// Whether some calls may depend on the value that was last drawn, or change it.
+  private boolean mayReadDraws(Dependencies calls) {
+    return !Collections.disjoint(calls.volatiles, READS)
+        || calls.volatiles.contains("setval")
+        || calls.routines.stream().anyMatch(this::usesSequences);
   }
 
   /// Whether several executions may be one statement of the store, which can start again. The order
@@ -41,8 +61,7 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
             .allMatch(
                 name ->
                     Dependencies.DRAWS.contains(name)
-                        || name.equals("currval")
-                        || name.equals("lastval")
+                        || READS.contains(name)
                         || dependencies.routines.stream()
                             .anyMatch(routine -> routine.name().equals(name)));
   }
@@ -120,9 +139,18 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
                                 new HashSet<>())));
   }
 
-  private static boolean usesSequences(Relation rows) {
-    var alone = new Command(new Command.Query(rows, List.of()), new LinkedHashMap<>());
-    return !Collections.disjoint(new Dependencies(alone).volatiles, Scalars.ON_SEQUENCES);
+  private boolean usesSequences(Relation rows) {
+    var calls =
+        new Dependencies(new Command(new Command.Query(rows, List.of()), new LinkedHashMap<>()));
+    return calls.volatiles.contains("nextval") || mayReadDraws(calls);
+  }
+
+  private boolean usesSequences(Overload routine) {
+    String name = routine.name().toLowerCase(Locale.ROOT);
+    return new RoutineCatalog(stored())
+        .functions().stream()
+            .filter(function -> unqualified(function).equals(name))
+            .anyMatch(function -> usesSequences(function, new HashSet<>()));
   }
 
   private boolean usesSequences(Definition.Routine function, Set<Long> seen) {

@@ -83,6 +83,17 @@ class StatementCostTest {
   }
 
   @Test
+  void drawsFromTwoSequencesDoNotTakeARoundForEachRow() {
+    CLIENT.each(
+        "CREATE SEQUENCE ticket", "CREATE TABLE numbered (id serial PRIMARY KEY, a bigint)");
+    assertCost(
+        1_500,
+        6_000,
+        20,
+        "INSERT INTO numbered (a) SELECT nextval('ticket') + (SELECT customer_id FROM orders o WHERE o.id = c.id) FROM customers c");
+  }
+
+  @Test
   void aSelectiveJoinIsSortedInstead() {
     assertCost(
         3,

@@ -29,18 +29,35 @@ public final class Compiler {
 
   private final Optional<RowCounts> counts;
 
-  public Compiler() {
-    this.counts = Optional.empty();
-  }
+  private final boolean ordersSequences;
 
-  /// Creates a compiler whose operators count their rows, and so serve only one run.
-  public Compiler(RowCounts counts) {
-    this.counts = Optional.of(counts);
+  /// Whether the operator that is being compiled feeds one that may use a sequence.
+  private boolean feedsSequenceUse;
+
+  /// @param counts if present, the operators count their rows, and so serve only one run
+  /// @param ordersSequences whether sequences must be used in the order of the rows. PostgreSQL
+  ///   completes one row before it begins the next, whereas a batch runs ahead of its reader.
+  public Compiler(Optional<RowCounts> counts, boolean ordersSequences) {
+    this.counts = counts;
+    this.ordersSequences = ordersSequences;
   }
 
   public Operator compile(Relation relation) {
+    boolean isRowByRow = isRowByRow(relation);
+    boolean outer = feedsSequenceUse;
+    if (ordersSequences) {
+      relation.forEach(_ -> {}, scalar -> feedsSequenceUse |= Scalars.mayUseSequences(scalar));
+      feedsSequenceUse |= relation instanceof Relation.Join join && join.right().mayUseSequences();
+    }
     Operator operator = operator(relation);
-    return counts.isEmpty() ? operator : counts.get().counting(relation, operator);
+    feedsSequenceUse = outer;
+    Operator paced = isRowByRow ? Streaming.rowByRow(operator) : operator;
+    return counts.isEmpty() ? paced : counts.get().counting(relation, paced);
+  }
+
+  /// Whether an input of the operator that is being compiled must not run ahead of it.
+  boolean isRowByRow(Relation input) {
+    return feedsSequenceUse && input.mayUseSequences();
   }
 
   /// Counts a run of an operator that has not come from [#compile].
@@ -59,12 +76,10 @@ public final class Compiler {
       case Relation.Values values -> Streaming.values(this, values);
       case Relation.Filter(var input, var condition) ->
           Streaming.filter(
-              inputOf(List.of(condition), input),
-              over(input).compile(condition),
-              !Scalars.isVolatile(condition));
+              compile(input), over(input).compile(condition), !Scalars.isVolatile(condition));
       case Relation.Project(var input, var definitions) ->
           Streaming.project(
-              inputOf(valuesOf(definitions), input),
+              compile(input),
               over(input).compile(valuesOf(definitions)),
               valuesOf(definitions).stream().noneMatch(Scalars::isVolatile));
       case Relation.Append append ->
@@ -90,17 +105,6 @@ public final class Compiler {
         yield frame -> ((Operator) requireNonNull(frame.slots()[slot])).open(frame);
       }
     };
-  }
-
-  /// Compiles the input of some expressions. PostgreSQL computes a row completely before the next,
-  /// which a sequence reveals if both they and the input use it.
-  private Operator inputOf(List<Scalar> expressions, Relation input) {
-    Operator rows = compile(input);
-    boolean isObservable =
-        expressions.stream().anyMatch(Scalars::mayUseSequences)
-            && input.mayUseSequences()
-            && (input.isVolatile() || expressions.stream().anyMatch(Scalars::isVolatile));
-    return isObservable ? Streaming.rowByRow(rows) : rows;
   }
 
   /// Returns the slot of a frame in which a plan finds a column that its caller supplies.

@@ -53,7 +53,7 @@ final class RightSide {
     this.leftKeys = Keys.of(compiler.over(join.left()), hash.leftKeys());
     this.rightKeys = Keys.of(compiler.over(join.right()), hash.rightKeys());
     this.isLookup = hash.isLookup();
-    this.readsAhead = !join.left().callsVolatileRoutine();
+    this.readsAhead = !join.left().callsVolatileRoutine() && !compiler.isRowByRow(join.left());
     this.isLoop = join.method() instanceof JoinMethod.Loop;
     this.isFull = join.kind() == Relation.Join.Kind.FULL;
     this.correlation = Correlation.of(compiler, join.left().columns(), outer);

@@ -174,3 +174,14 @@ INSERT INTO forced VALUES (DEFAULT, lastval()) RETURNING *
 INSERT INTO forced VALUES (DEFAULT, lastval()), (DEFAULT, lastval()) RETURNING *
 INSERT INTO forced OVERRIDING SYSTEM VALUE VALUES (DEFAULT, lastval()), (50, lastval()) RETURNING *
 INSERT INTO forced VALUES (DEFAULT, 1), (9, 2)
+CREATE TABLE three (n int PRIMARY KEY)
+INSERT INTO three VALUES (1), (2), (3)
+INSERT INTO chosen (d) SELECT currval('own_id_seq') - x FROM (SELECT nextval('own_id_seq') x, n FROM three) q LEFT JOIN three USING (n) WHERE three.n > 0 OR x > 0 RETURNING d
+SELECT y - x FROM (SELECT nextval('own_id_seq') x FROM three) q, LATERAL (SELECT currval('own_id_seq') + x * 0 AS y) l
+SELECT array_agg(currval('own_id_seq')), array_agg(x) FROM (SELECT nextval('own_id_seq') x FROM generate_series(1, 3)) q
+INSERT INTO own (next) VALUES (1), (2), (3) RETURNING id, own_id()
+WITH c AS (INSERT INTO own (next) SELECT n FROM three RETURNING id) INSERT INTO chosen (d) SELECT currval('own_id_seq') FROM c RETURNING d
+CREATE SCHEMA "Other"
+CREATE FUNCTION "Other"."Last"() RETURNS bigint LANGUAGE plpgsql STABLE AS $$ BEGIN RETURN own_id(); END $$
+INSERT INTO own (next) VALUES (1), (2) RETURNING id, "Other"."Last"()
+DROP SCHEMA "Other" CASCADE
