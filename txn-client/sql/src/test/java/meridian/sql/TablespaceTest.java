@@ -374,7 +374,7 @@ class TablespaceTest {
       {"0A000", "alter table if exists t set tablespace us"},
       {"0A000", "alter table t set tablespace us, add column b int"},
       {"0A000", "alter table t add column b int, set tablespace us"},
-      {"0A000", "alter table t set (fillfactor = 1, replicated = true)"},
+      {"0A000", "alter table t set (fillfactor = 50, replicated = true)"},
       {"0A000", "alter table m set tablespace eu"},
       {"0A000", "create materialized view n tablespace eu as select 1 a"},
       {"0A000", "create index on t(n) tablespace pg_default"},

@@ -98,12 +98,22 @@ class EtcdUpkeepTest {
         .getAlarmsList();
   }
 
+  private static boolean isRefusedForSpace(TestClient client) {
+    try {
+      client.put("early", "x");
+      return false;
+    } catch (EtcdException refused) {
+      return refused.is(EtcdError.NO_SPACE);
+    }
+  }
+
   @Test
   void aFullDiskRefusesPutsAndStillServesReads(@TempDir Path folder) throws Exception {
     Files.writeString(folder.resolve("server.yaml"), "tuning: {disk-headroom: 100000GiB}");
     try (var etcd = new TestEtcd(folder, 1)) {
-      eventually(() -> !etcd.server().node().disk().orElseThrow().trouble().isEmpty());
       TestClient client = etcd.connect(0);
+      // A new shard learns of the full disk only with the server's next report.
+      eventually(() -> isRefusedForSpace(client));
       fails(EtcdError.NO_SPACE, () -> client.put("a", "x"));
       assertEquals(0, client.get("a").getCount());
 
