@@ -18,7 +18,7 @@ class EtcdRunsTest {
   @Test
   void revisionsAndWatchesSurviveFaultsAndSplits() {
     Seeds.runUntil(
-        1,
+        3,
         Seeds.resharding(EtcdWorkload.NAME),
         Seeds.reached(EtcdWorkload.WRITES, EtcdWorkload.EVENTS, "fault: split"));
   }
