@@ -223,6 +223,15 @@ class SchemaObjectsTest extends Cases {
     fails("23505", "one_open", "insert into app.job(name) values ('a'), ('A')");
   }
 
+  @Test
+  void aWindowFunctionCannotReadASequenceThatItsRowsDrawFrom() throws SQLException {
+    run("create sequence drawn");
+    fails(
+        "0A000",
+        "window function",
+        "select lag(currval('drawn')) over () from (select nextval('drawn') from generate_series(1, 3)) q");
+  }
+
   /// `pg_dump` prints and restores definitions with an empty search path.
   @Test
   void aDefinitionThatIsPrintedWithoutSearchPathStillIgnoresCase() throws SQLException {

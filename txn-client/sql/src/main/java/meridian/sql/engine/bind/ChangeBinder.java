@@ -11,8 +11,8 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -111,8 +111,15 @@ final class ChangeBinder {
   /// The source of an INSERT, and the values that it supplies by the positions of their columns.
   private record Inserted(Relation rows, SortedMap<Integer, Scalar> values) {}
 
+  /// A sequence reveals the order of evaluation. As in PostgreSQL, a single row is computed in the
+  /// order of the table's columns. Several are computed as written, each before its defaults.
   private Inserted valueLists(Query.Values lists, Statement.Insert insert, ScalarBinder scalars) {
-    var rows = new ArrayList<SortedMap<Integer, Scalar>>();
+    if (lists.rows().size() == 1) {
+      List<Optional<Scalar>> row = Target.row(lists.rows().getFirst(), scalars);
+      return new Inserted(Relation.Values.UNIT, target.inserted(row, insert, scalars));
+    }
+    var rows = new ArrayList<List<Scalar>>();
+    List<Integer> positions = List.of();
     int width = 0;
     for (List<Expr> items : lists.rows()) {
       List<Optional<Scalar>> row = Target.row(items, scalars);
@@ -122,24 +129,16 @@ final class ChangeBinder {
             .at(lists.at());
       }
       width = row.size();
-      rows.add(target.inserted(row, insert, scalars));
+      SequencedMap<Integer, Scalar> given = target.listed(row, insert, scalars);
+      positions = List.copyOf(given.keySet());
+      rows.add(List.copyOf(given.values()));
     }
-    // A sequence reveals the order of evaluation. As in PostgreSQL, a single row is computed in the
-    // order of the table's columns. Several are computed as written, each before its defaults.
-    if (rows.size() == 1) {
-      return new Inserted(Relation.Values.UNIT, rows.getFirst());
-    }
-    List<Integer> order = target.written(insert, width);
     List<Column> all = target.newRow();
-    var columns = new TreeMap<Integer, Scalar>();
-    order.forEach(position -> columns.put(position, all.get(position)));
-    return new Inserted(
-        new Relation.Values(
-            order.stream().map(all::get).toList(),
-            rows.stream()
-                .map(row -> order.stream().map(at -> Objects.requireNonNull(row.get(at))).toList())
-                .toList()),
-        columns);
+    var kept = new TreeMap<Integer, Scalar>();
+    positions.stream()
+        .filter(position -> !target.discardsValues(position, insert.overriding()))
+        .forEach(position -> kept.put(position, all.get(position)));
+    return new Inserted(new Relation.Values(positions.stream().map(all::get).toList(), rows), kept);
   }
 
   private Inserted selected(Query query, Statement.Insert insert, ScalarBinder scalars) {

@@ -3,8 +3,11 @@ package meridian.sql.engine.bind;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
@@ -257,18 +260,26 @@ record Target(
     return assigned(columns, row, this::nullOf, insert.overriding(), scalars);
   }
 
-  /// Returns the positions that the rows of an INSERT fill, in the order of their values. It leaves
-  /// out an identity column that takes its default whatever they say.
-  List<Integer> written(Statement.Insert insert, int width) {
-    return columnsOf(insert).stream()
-        .limit(width)
-        .map(this::position)
-        .distinct()
-        .filter(position -> !ignoresValues(position, insert.overriding()))
-        .toList();
+  /// Like [#inserted], for one of several rows, whose values keep the order in which they are
+  /// written. A value that its column [discards][#discardsValues] is still computed.
+  SequencedMap<Integer, Scalar> listed(
+      List<Optional<Scalar>> row, Statement.Insert insert, ScalarBinder scalars) {
+    SortedMap<Integer, Scalar> given = inserted(row, insert, scalars);
+    List<? extends Expr> columns = columnsOf(insert);
+    var values = new LinkedHashMap<Integer, Scalar>();
+    for (int i = 0; i < row.size(); i++) {
+      int position = position(columns.get(i));
+      values.put(
+          position,
+          discardsValues(position, insert.overriding())
+              ? row.get(i).map(one -> assign(position, one)).orElseGet(() -> nullOf(position))
+              : Objects.requireNonNull(given.get(position)));
+    }
+    return values;
   }
 
-  private boolean ignoresValues(int position, String overriding) {
+  /// Whether a column takes its default, whatever an INSERT supplies for it.
+  boolean discardsValues(int position, String overriding) {
     return filling(position) instanceof ColumnDefinition.Filling.Identity identity
         && (overriding.contains("USER") || (identity.isAlways() && overriding.isEmpty()));
   }

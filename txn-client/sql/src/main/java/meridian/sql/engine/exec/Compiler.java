@@ -20,6 +20,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.Context;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles the plan of one statement.
@@ -46,13 +47,33 @@ public final class Compiler {
     boolean isRowByRow = isRowByRow(relation);
     boolean outer = feedsSequenceUse;
     if (ordersSequences) {
+      refuseUnorderedWindow(relation);
       relation.forEach(_ -> {}, scalar -> feedsSequenceUse |= Scalars.mayUseSequences(scalar));
       feedsSequenceUse |= relation instanceof Relation.Join join && join.right().mayUseSequences();
     }
     Operator operator = operator(relation);
     feedsSequenceUse = outer;
+    if (isRowByRow && relation instanceof Relation.Distinct) {
+      operator = Streaming.completed(operator); // PostgreSQL first sorts or hashes all rows.
+    }
     Operator paced = isRowByRow ? Streaming.rowByRow(operator) : operator;
     return counts.isEmpty() ? paced : counts.get().counting(relation, paced);
+  }
+
+  /// PostgreSQL reads a window's rows only as far as it needs them, whereas this engine reads
+  /// ahead.
+  private static void refuseUnorderedWindow(Relation relation) {
+    if (relation instanceof Relation.Window window && window.input().mayUseSequences()) {
+      window.forEach(
+          _ -> {},
+          scalar -> {
+            if (Scalars.mayUseSequences(scalar)) {
+              throw SqlError.unsupported(
+                  "using a sequence both in a window function and in its rows",
+                  "select the value in the same subquery that draws it");
+            }
+          });
+    }
   }
 
   /// Whether an input of the operator that is being compiled must not run ahead of it.

@@ -14,6 +14,7 @@ import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.RowBuffer;
 import meridian.sql.engine.eval.ScalarCompiler;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.ArrayValue;
@@ -21,7 +22,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
-/// The operators that hold no rows, and the parts from which others are built.
+/// The simplest operators, and the parts from which others are built.
 final class Streaming {
   private static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -58,6 +59,15 @@ final class Streaming {
       public Batches first(long count, Frame frame) {
         return projected(input.first(count, frame), values, isPure, frame);
       }
+    };
+  }
+
+  /// Reads all rows of the input before it returns the first.
+  static Operator completed(Operator input) {
+    return frame -> {
+      var rows = new RowBuffer(frame.memory().open());
+      input.open(frame).forEach(rows::add);
+      return rows.reader();
     };
   }
 
