@@ -230,6 +230,10 @@ class SchemaObjectsTest extends Cases {
         "0A000",
         "window function",
         "select lag(currval('drawn')) over () from (select nextval('drawn') from generate_series(1, 3)) q");
+    fails(
+        "0A000",
+        "window function",
+        "select lag(x) over (), currval('drawn') from (select nextval('drawn') x from generate_series(1, 3)) q");
   }
 
   /// `pg_dump` prints and restores definitions with an empty search path.

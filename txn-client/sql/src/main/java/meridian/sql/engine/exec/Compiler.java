@@ -47,9 +47,14 @@ public final class Compiler {
     boolean isRowByRow = isRowByRow(relation);
     boolean outer = feedsSequenceUse;
     if (ordersSequences) {
-      refuseUnorderedWindow(relation);
       relation.forEach(_ -> {}, scalar -> feedsSequenceUse |= Scalars.mayUseSequences(scalar));
       feedsSequenceUse |= relation instanceof Relation.Join join && join.right().mayUseSequences();
+    }
+    if (feedsSequenceUse && relation instanceof Relation.Window window && draws(window.input())) {
+      // PostgreSQL reads a window's rows only as far as it needs them, but this engine reads ahead.
+      throw SqlError.unsupported(
+          "using a sequence in or after a window function whose rows call nextval",
+          "use the sequence in the subquery that calls nextval");
     }
     Operator operator = operator(relation);
     feedsSequenceUse = outer;
@@ -60,20 +65,16 @@ public final class Compiler {
     return counts.isEmpty() ? paced : counts.get().counting(relation, paced);
   }
 
-  /// PostgreSQL reads a window's rows only as far as it needs them, whereas this engine reads
-  /// ahead.
-  private static void refuseUnorderedWindow(Relation relation) {
-    if (relation instanceof Relation.Window window && window.input().mayUseSequences()) {
-      window.forEach(
-          _ -> {},
-          scalar -> {
-            if (Scalars.mayUseSequences(scalar)) {
-              throw SqlError.unsupported(
-                  "using a sequence both in a window function and in its rows",
-                  "select the value in the same subquery that draws it");
-            }
-          });
-    }
+  private static boolean draws(Relation rows) {
+    boolean[] found = {false};
+    rows.forEach(
+        input -> found[0] = found[0] || draws(input),
+        scalar -> found[0] = found[0] || scalar.contains(Compiler::isNextval));
+    return found[0];
+  }
+
+  private static boolean isNextval(Scalar scalar) {
+    return scalar instanceof Scalar.Call call && call.function().name().equals("nextval");
   }
 
   /// Whether an input of the operator that is being compiled must not run ahead of it.

@@ -188,5 +188,4 @@ DROP SCHEMA "Other" CASCADE
 INSERT INTO forced OVERRIDING USER VALUE VALUES (nextval('own_id_seq'), nextval('own_id_seq')), (DEFAULT, nextval('own_id_seq')), (nextval('own_id_seq'), currval('own_id_seq')) RETURNING *
 INSERT INTO own (root) SELECT DISTINCT currval('own_id_seq') FROM generate_series(1, 3000) RETURNING *
 INSERT INTO own (root) SELECT currval('own_id_seq') FROM three UNION SELECT currval('own_id_seq') FROM three RETURNING *
-INSERT INTO own (root) SELECT n FROM three WHERE own_id() % 2 = own_id() % 2 RETURNING *
-SELECT x, lag(x) OVER (), currval('own_id_seq') > 0 FROM (SELECT nextval('own_id_seq') x FROM three) q
+INSERT INTO own (root) SELECT row_number() OVER () FROM three WHERE n < currval('chosen_i_seq') RETURNING *
