@@ -234,6 +234,40 @@ class SchemaObjectsTest extends Cases {
         "0A000",
         "window function",
         "select lag(x) over (), currval('drawn') from (select nextval('drawn') x from generate_series(1, 3)) q");
+    run("create function draw() returns bigint language sql as $$ select nextval('drawn') $$");
+    run("create table numbered(id bigint default nextval('drawn'), n bigint)");
+    for (String sql :
+        List.of(
+            "select lag(x) over (), currval('drawn') from (select draw() x from generate_series(1, 3)) q",
+            "with q as (select nextval('drawn') x from generate_series(1, 3))"
+                + " select lag(x) over (), lastval() from q",
+            "insert into numbered(n) select lead(x) over ()"
+                + " from (select currval('drawn') x from generate_series(1, 3)) q",
+            "insert into numbered(n) select row_number() over () from generate_series(1, 3) g"
+                + " where g < currval('public.drawn')")) {
+      fails("0A000", "window function", sql);
+    }
+  }
+
+  /// PostgreSQL's plan decides when it calls such a function, and how often.
+  @Test
+  void aStableFunctionCannotReadASequenceFromWhichAnotherPartDraws() throws SQLException {
+    run("create table drawing(id serial, a bigint, b bigint)");
+    run("create table source as select n from generate_series(1, 3) n");
+    run(
+        "create function latest() returns bigint language sql stable"
+            + " as $$ select currval('drawing_id_seq') $$");
+    run("insert into drawing(a) values (latest())");
+    for (String sql :
+        List.of(
+            "insert into drawing(b) select latest() from source",
+            "insert into drawing(b) select x from (select latest() x from source) q",
+            "insert into drawing(a) select n from source where latest() % 2 = 1",
+            "insert into drawing(a, b) select latest(), count(*) from source group by n order by n",
+            "insert into drawing(a) select (select latest()) from source",
+            "select nextval('drawing_id_seq') from source order by latest()")) {
+      fails("0A000", "not VOLATILE", sql);
+    }
   }
 
   /// `pg_dump` prints and restores definitions with an empty search path.

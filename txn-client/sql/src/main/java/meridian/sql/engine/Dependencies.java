@@ -62,6 +62,8 @@ final class Dependencies {
 
   boolean locksRows;
 
+  boolean hasWindows;
+
   final Set<Overload> routines = new LinkedHashSet<>();
 
   /// The names of the volatile functions that it calls.
@@ -120,6 +122,7 @@ final class Dependencies {
         }
       }
       case Relation.Lock _ -> locksRows = true;
+      case Relation.Window _ -> hasWindows = true;
       case Relation.Shared(_, var query) when visited.add(query) -> {
         roots.add(query.rows());
         add(query.rows());

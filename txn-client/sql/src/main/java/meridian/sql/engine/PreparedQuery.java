@@ -96,6 +96,7 @@ public final class PreparedQuery {
             && scans.stream()
                 .allMatch(scan -> scan.access().index().equals(scan.table().indexes().getFirst()));
     var order = new RowOrder(plan, planned, context);
+    order.requireKnownOrderOfDraws(bound.command());
     this.isPaced = callsVolatileRoutine || order.isObservable();
     this.ordersSequences = order.showsOrderOfDraws();
     this.allowsSeries = order.allowsSeries();

@@ -1,38 +1,42 @@
 package meridian.sql.engine;
 
+import static meridian.sql.engine.SequenceUses.READS;
+
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.SequenceUses.Place;
+import meridian.sql.engine.SequenceUses.Use;
 import meridian.sql.engine.change.Series;
-import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.Relation;
-import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Context;
+import meridian.sql.syntax.SqlError;
 
 /// Decides how far the source of a change may run ahead of the change itself. PostgreSQL takes one
 /// row at a time, but only many rows together can share their round trips.
 record RowOrder(Command plan, Dependencies dependencies, Context context) {
-  private static final Set<String> READS = Set.of("currval", "lastval");
-
   /// Whether a trigger or a value of a sequence would show that rows were computed early.
   boolean isObservable() {
     List<Change> changes = plan.allChanges();
     return (changes.size() > 1 && changes.stream().filter(this::mayFireTriggers).count() > 1)
         || (dependencies.volatiles.contains("nextval")
             && ((!plan.changes().isEmpty() && mayReadDraws(dependencies))
-                || changes.stream().anyMatch(change -> usesSequencesLater(change, true))));
+                || changes.stream().anyMatch(change -> usesSequencesLater(change, true))))
+        || (mayReadDraws(dependencies)
+            && changes.stream()
+                .anyMatch(change -> mayFireTriggers(change) || usesSequencesLater(change, true)));
   }
 
   /// Whether the results would show that one operator has drawn from a sequence ahead of another.
@@ -44,11 +48,49 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
         : dependencies.volatiles.contains("nextval") && dependencies.scans.isEmpty();
   }
 
+  /// Refuses a statement whose values of a sequence would depend on PostgreSQL's choice of a plan,
+  /// or on how far its window functions read ahead.
+  ///
+  /// @param written the statement before planning, which may merge its operators
+  void requireKnownOrderOfDraws(Command written) {
+    if ((dependencies.routines.isEmpty() && !dependencies.hasWindows)
+        || !(showsOrderOfDraws() || isObservable())) {
+      return;
+    }
+    var queries = new ArrayList<Relation>();
+    written.allChanges().forEach(change -> queries.add(change.source()));
+    if (written.main() instanceof Command.Query query) {
+      queries.add(query.rows());
+    }
+    Set<Use> all = uses().of(queries);
+    boolean isUsedLater =
+        plan.allChanges().stream().anyMatch(change -> usesSequencesLater(change, true));
+    for (Use use : all) {
+      Place place = use.place();
+      List<Place> rivals = all.stream().filter(use::interferesWith).map(Use::place).toList();
+      if (use.isMovable()
+          && (isUsedLater || !rivals.isEmpty())
+          && !(place.isOutermost() && rivals.stream().allMatch(place::equals))) {
+        throw SqlError.unsupported(
+            "using a sequence both in a function that is not VOLATILE and in another part of the"
+                + " statement",
+            "declare " + use.function() + " VOLATILE");
+      }
+      if (!place.windows().isEmpty()
+          && (isUsedLater
+              || rivals.stream().anyMatch(rival -> !rival.isBelow(place.windows().getLast())))) {
+        throw SqlError.unsupported(
+            "using a sequence both before and after a window function",
+            "use the sequence in only one of the two places");
+      }
+    }
+  }
+
   /// Whether some calls may depend on the value that was last drawn, or change it.
   private boolean mayReadDraws(Dependencies calls) {
     return !Collections.disjoint(calls.volatiles, READS)
         || calls.volatiles.contains("setval")
-        || calls.routines.stream().anyMatch(this::usesSequences);
+        || calls.routines.stream().anyMatch(uses()::areIn);
   }
 
   /// Whether several executions may be one statement of the store, which can start again. The order
@@ -133,10 +175,7 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
                             !isWithinStatement
                                 || (one.source().isBefore() && one.source().isForEachRow()))
                     .anyMatch(
-                        one ->
-                            usesSequences(
-                                (Definition.Routine) stored().get(one.function()),
-                                new HashSet<>())));
+                        one -> uses().areIn((Definition.Routine) stored().get(one.function()))));
   }
 
   private boolean usesSequences(Relation rows) {
@@ -145,26 +184,8 @@ record RowOrder(Command plan, Dependencies dependencies, Context context) {
     return calls.volatiles.contains("nextval") || mayReadDraws(calls);
   }
 
-  private boolean usesSequences(Overload routine) {
-    String name = routine.name().toLowerCase(Locale.ROOT);
-    return new RoutineCatalog(stored())
-        .functions().stream()
-            .filter(function -> unqualified(function).equals(name))
-            .anyMatch(function -> usesSequences(function, new HashSet<>()));
-  }
-
-  private boolean usesSequences(Definition.Routine function, Set<Long> seen) {
-    String body = function.source().body().toLowerCase(Locale.ROOT);
-    return seen.add(function.number())
-        && (Scalars.ON_SEQUENCES.stream().anyMatch(body::contains)
-            || new RoutineCatalog(stored())
-                .functions().stream()
-                    .filter(other -> body.contains(unqualified(other)))
-                    .anyMatch(other -> usesSequences(other, seen)));
-  }
-
-  private static String unqualified(Definition.Routine function) {
-    return function.name().replaceFirst(".*\\.", "").toLowerCase(Locale.ROOT);
+  private SequenceUses uses() {
+    return new SequenceUses(context);
   }
 
   private Catalog stored() {

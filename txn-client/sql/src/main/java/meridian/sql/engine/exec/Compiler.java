@@ -20,7 +20,6 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.Context;
-import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles the plan of one statement.
@@ -50,12 +49,6 @@ public final class Compiler {
       relation.forEach(_ -> {}, scalar -> feedsSequenceUse |= Scalars.mayUseSequences(scalar));
       feedsSequenceUse |= relation instanceof Relation.Join join && join.right().mayUseSequences();
     }
-    if (feedsSequenceUse && relation instanceof Relation.Window window && draws(window.input())) {
-      // PostgreSQL reads a window's rows only as far as it needs them, but this engine reads ahead.
-      throw SqlError.unsupported(
-          "using a sequence in or after a window function whose rows call nextval",
-          "use the sequence in the subquery that calls nextval");
-    }
     Operator operator = operator(relation);
     feedsSequenceUse = outer;
     if (isRowByRow && relation instanceof Relation.Distinct) {
@@ -63,18 +56,6 @@ public final class Compiler {
     }
     Operator paced = isRowByRow ? Streaming.rowByRow(operator) : operator;
     return counts.isEmpty() ? paced : counts.get().counting(relation, paced);
-  }
-
-  private static boolean draws(Relation rows) {
-    boolean[] found = {false};
-    rows.forEach(
-        input -> found[0] = found[0] || draws(input),
-        scalar -> found[0] = found[0] || scalar.contains(Compiler::isNextval));
-    return found[0];
-  }
-
-  private static boolean isNextval(Scalar scalar) {
-    return scalar instanceof Scalar.Call call && call.function().name().equals("nextval");
   }
 
   /// Whether an input of the operator that is being compiled must not run ahead of it.

@@ -5,6 +5,7 @@ import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import meridian.sql.catalog.Definition;
@@ -16,6 +17,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.Type;
+import org.jspecify.annotations.Nullable;
 
 /// The functions on sequences. They belong to a catalog, which resolves the name in their argument.
 public final class SequenceFunctions {
@@ -40,19 +42,36 @@ public final class SequenceFunctions {
               .set(number.apply(call), value, call.count() == 2 || call.get(2, BOOL));
           return value;
         };
+    Function<Scalar.Call, OptionalLong> named =
+        call ->
+            call.arguments().getFirst() instanceof Scalar.Constant(_, _, String name)
+                ? OptionalLong.of(find.apply(name).number())
+                : OptionalLong.empty();
+    Body.General<?> next = call -> Sequences.of(call.context()).next(number.apply(call));
+    Body.General<?> current = call -> Sequences.of(call.context()).current(number.apply(call));
     all =
         List.of(
-            function(
-                "nextval",
-                List.of(TEXT),
-                call -> Sequences.of(call.context()).next(number.apply(call))),
-            function(
-                "currval",
-                List.of(TEXT),
-                call -> Sequences.of(call.context()).current(number.apply(call))),
+            function("nextval", List.of(TEXT), new OnSequence(named, next)),
+            function("currval", List.of(TEXT), new OnSequence(named, current)),
             function("lastval", List.of(), call -> Sequences.of(call.context()).last()),
-            function("setval", List.of(TEXT, INT8), set),
-            function("setval", List.of(TEXT, INT8, BOOL), set));
+            function("setval", List.of(TEXT, INT8), new OnSequence(named, set)),
+            function("setval", List.of(TEXT, INT8, BOOL), new OnSequence(named, set)));
+  }
+
+  /// The body of a function that can tell which sequence a call uses.
+  private record OnSequence(Function<Scalar.Call, OptionalLong> sequence, Body.General<?> body)
+      implements Body.General<Object> {
+    @Override
+    public @Nullable Object apply(Call call) {
+      return body.apply(call);
+    }
+  }
+
+  /// Returns the number of the sequence that a call uses, if that is known before it runs.
+  public static OptionalLong sequenceOf(Scalar.Call call) {
+    return call.function().body() instanceof OnSequence body
+        ? body.sequence().apply(call)
+        : OptionalLong.empty();
   }
 
   List<Overload> named(List<String> name) {
@@ -68,8 +87,10 @@ public final class SequenceFunctions {
 
   /// Returns the expression for the next value of an identity column.
   static Scalar next(long sequence) {
-    return new Scalar.Call(
-        function("nextval", List.of(), call -> Sequences.of(call.context()).next(sequence)), INT8);
+    var body =
+        new OnSequence(
+            _ -> OptionalLong.of(sequence), call -> Sequences.of(call.context()).next(sequence));
+    return new Scalar.Call(function("nextval", List.of(), body), INT8);
   }
 
   private static Overload function(String name, List<Type<?>> parameters, Body.General<?> body) {

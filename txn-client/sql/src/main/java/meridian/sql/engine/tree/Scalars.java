@@ -23,7 +23,7 @@ import meridian.sql.engine.types.Type;
 /// Builds and inspects expressions.
 public final class Scalars {
   /// The names of the functions that read or change a sequence.
-  public static final Set<String> ON_SEQUENCES = Set.of("nextval", "currval", "lastval", "setval");
+  private static final Set<String> ON_SEQUENCES = Set.of("nextval", "currval", "lastval", "setval");
 
   private Scalars() {}
 

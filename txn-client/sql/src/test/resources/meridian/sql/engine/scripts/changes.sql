@@ -189,3 +189,11 @@ INSERT INTO forced OVERRIDING USER VALUE VALUES (nextval('own_id_seq'), nextval(
 INSERT INTO own (root) SELECT DISTINCT currval('own_id_seq') FROM generate_series(1, 3000) RETURNING *
 INSERT INTO own (root) SELECT currval('own_id_seq') FROM three UNION SELECT currval('own_id_seq') FROM three RETURNING *
 INSERT INTO own (root) SELECT row_number() OVER () FROM three WHERE n < currval('chosen_i_seq') RETURNING *
+UPDATE own SET next = nextval('own_id_seq'), root = own_id() WHERE id = 1 RETURNING *
+INSERT INTO own (root) SELECT n FROM three RETURNING id, own_id()
+SELECT count(*) FROM own WHERE id < own_id()
+CREATE TABLE stamped (id bigint, seen bigint)
+CREATE FUNCTION stamp_row() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.id := nextval('own_id_seq'); RETURN NEW; END $$
+CREATE TRIGGER stamp_row BEFORE INSERT ON stamped FOR EACH ROW EXECUTE FUNCTION stamp_row()
+INSERT INTO stamped (seen) SELECT currval('own_id_seq') FROM three RETURNING *
+INSERT INTO stamped (seen) SELECT own_id() FROM three RETURNING *
