@@ -30,8 +30,14 @@ public interface Execution extends StorageContext, Sequences.Owner {
   /// Starts a nested statement of any kind, as a volatile function does.
   StatementResult execute(String sql, List<Type<?>> types, List<@Nullable Object> parameters);
 
-  /// Whether an open cursor of the session, or the outermost statement, uses a table.
+  /// Whether an open cursor of the session, or a statement that has not ended, uses a table.
   boolean isInUse(long table);
+
+  /// Runs some work, during which a nested statement has not ended.
+  <T> T whileOpen(PreparedQuery statement, Supplier<T> work);
+
+  /// Whether other statements of the client share the transaction.
+  boolean isInBlock();
 
   /// Runs some work, and undoes its changes if it throws.
   <T> T subtransaction(Supplier<T> work);

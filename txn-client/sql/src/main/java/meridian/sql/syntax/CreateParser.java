@@ -183,7 +183,9 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     common.elements().ignoredParameters(StorageParameters.VIEW);
     in.expect("AS");
     String query = query();
-    in.refuse("WITH", "a view has no CHECK OPTION, so add a CHECK to its table");
+    if (in.is("WITH")) {
+      throw SqlError.unsupported("a view WITH CHECK OPTION", "add a CHECK to its table");
+    }
     return new SchemaStatement.CreateView(name, replaces, columns, query);
   }
 

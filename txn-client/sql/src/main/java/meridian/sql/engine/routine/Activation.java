@@ -35,6 +35,9 @@ final class Activation {
   long rowCount;
   @Nullable Object result;
 
+  /// Whether the statement that has started last is a query whose rows have effects when read.
+  boolean hasPendingEffects;
+
   /// The error whose handler is running.
   Optional<SqlError> handled = Optional.empty();
 
@@ -97,7 +100,14 @@ final class Activation {
       List<@Nullable Object> parameters,
       Function<StatementResult, T> reader) {
     try (Memory memory = execution.memory().nested()) {
-      return reader.apply(execution.run(statement, parameters, program.isVolatile(), memory));
+      return execution.whileOpen(
+          statement,
+          () -> {
+            StatementResult result =
+                execution.run(statement, parameters, program.isVolatile(), memory);
+            hasPendingEffects = !statement.changesRows() && !statement.isPlainQuery();
+            return reader.apply(result);
+          });
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.eval.Memory;
@@ -145,30 +146,40 @@ final class Loops {
 
   /// A query, written out or computed.
   private interface RowSource {
-    RecordType run(Activation call, Function<StatementResult, RecordType> reader);
+    Supplier<Jump> run(Activation call, Function<StatementResult, Supplier<Jump>> reader);
   }
 
-  /// The query ends before the body first runs, so it sees none of the body's changes.
+  /// The query sees none of the body's changes. It ends before the body first runs, which saves
+  /// round trips, unless the order of its effects and the body's could show.
   private Step overRows(List<List<String>> paths, Names names, RowSource query) {
     var into = new Into(Into.targets(paths, names), false);
     Step body = body(names);
     return call -> {
       try (Memory memory = call.execution.memory().nested()) {
-        var rows = new RowBuffer(memory.open());
-        RecordType type =
-            query.run(
+        return query
+            .run(
                 call,
                 result -> {
+                  var type = RecordType.of(Commands.fieldsOf(result));
+                  if (call.hasPendingEffects) {
+                    Jump jump = forEachRow(call, body, into, type, new FetchedRows(result.rows()));
+                    return () -> jump;
+                  }
+                  var rows = new RowBuffer(memory.open());
                   result.rows().forEach(rows::add);
-                  return RecordType.of(Commands.fieldsOf(result));
-                });
-        if (rows.size() == 0) {
-          into.assign(call, type, new Object[type.fields().orElseThrow().size()]);
-        }
-        return this.<@Nullable Object[]>forEach(
-            call, body, rows.iterator(), row -> into.assign(call, type, row));
+                  return () -> forEachRow(call, body, into, type, rows.iterator());
+                })
+            .get();
       }
     };
+  }
+
+  private Jump forEachRow(
+      Activation call, Step body, Into into, RecordType type, Iterator<@Nullable Object[]> rows) {
+    if (!rows.hasNext()) {
+      into.assign(call, type, new Object[type.fields().orElseThrow().size()]);
+    }
+    return this.<@Nullable Object[]>forEach(call, body, rows, row -> into.assign(call, type, row));
   }
 
   private Step overArray(Names names) {

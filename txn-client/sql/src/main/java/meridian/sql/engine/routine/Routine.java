@@ -38,6 +38,9 @@ public final class Routine {
 
   private static final ScopedValue<Integer> DEPTH = ScopedValue.newInstance();
 
+  /// Whether PostgreSQL would forbid the running routine to end the transaction.
+  private static final ScopedValue<Boolean> IS_ATOMIC = ScopedValue.newInstance();
+
   private final Signature signature;
   private final boolean isSql;
   private final String body;
@@ -278,6 +281,7 @@ public final class Routine {
     Runnable work = () -> step.run(activation);
     try {
       ScopedValue.where(DEPTH, depth + 1)
+          .where(IS_ATOMIC, IS_ATOMIC.orElse(execution.isInBlock()) || !mayEndTransactions())
           .run(rowType.isPresent() ? () -> TriggerDepth.deeper(work) : work);
     } catch (SqlError failed) {
       activation.discardSet();
@@ -289,8 +293,19 @@ public final class Routine {
     return activation;
   }
 
-  private Program compile(Catalog catalog, Context context) {
+  private boolean mayEndTransactions() {
+    return (traits.isProcedure() || signature.equals(Signature.ofBlock()))
+        && !isSql
+        && traits.definer().isEmpty()
+        && traits.settings().isEmpty();
+  }
 
+  /// Whether the running routine is atomic, as PostgreSQL defines that.
+  static boolean isAtomic() {
+    return IS_ATOMIC.get();
+  }
+
+  private Program compile(Catalog catalog, Context context) {
     var unit =
         new Compilation(signature, volatility == Volatility.VOLATILE, collation, catalog, context);
     try {

@@ -140,6 +140,7 @@ final class Sql {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(
           "a utility statement is not allowed in a non-volatile function");
     }
+    call.hasPendingEffects = false;
     return call.execution.execute(text, List.of(), List.of());
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import meridian.client.Snapshot;
+import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Memory;
@@ -48,6 +49,9 @@ public final class Portal implements AutoCloseable {
 
   /// How many blocks with exception handlers its statement is in.
   int handlers;
+
+  /// The statements of routines that have not ended, outermost first.
+  final List<PreparedQuery> nested = new ArrayList<>();
 
   /// The size of the data that it has taken from COPY, or from a [StatementBatch].
   long copiedBytes;

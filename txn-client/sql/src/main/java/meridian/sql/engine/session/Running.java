@@ -186,7 +186,23 @@ sealed class Running extends Planning implements Definer.Step, Series.Host permi
   @Override
   public boolean isInUse(long table) {
     return portal.binding().statement().uses(table)
+        || portal.nested.stream().anyMatch(statement -> statement.uses(table))
         || environment.cursors.reads(table, state.catalog);
+  }
+
+  @Override
+  public <T> T whileOpen(PreparedQuery statement, Supplier<T> work) {
+    portal.nested.add(statement);
+    try {
+      return work.get();
+    } finally {
+      portal.nested.removeLast();
+    }
+  }
+
+  @Override
+  public boolean isInBlock() {
+    return environment.block.get().isPresent();
   }
 
   boolean isIn(Portal other) {

@@ -56,3 +56,38 @@ create function sets() returns text set app.who = 'a' language plpgsql as $$
 select sets()
 show app.who
 drop schema inner_s cascade
+-- A loop computes the rows of a query with effects only as it needs them.
+create table orders(id serial primary key, k int)
+create table items(parent int references orders, k int)
+create function new_order(x int) returns int language sql as 'insert into orders(k) values (x) returning id'
+create procedure fill(n int) language plpgsql as $$ declare r record; begin
+  for r in select k, new_order(k) from generate_series(1, n) k loop
+    insert into items values (currval('orders_id_seq'), r.k);
+  end loop; end $$
+create function filled(n int) returns void language plpgsql as 'begin call fill(n); end'
+call fill(3)
+select filled(65)
+begin
+call fill(12)
+commit
+select array_agg(parent || ':' || k order by parent, k) from items
+do $$ declare r record; begin
+  for r in select new_order(k) from generate_series(101, 105) k loop exit; end loop;
+  for r in execute 'select new_order(k) from generate_series(111, 115) k' loop exit when r.new_order > 0; end loop; end $$
+select array_agg(k order by k) from orders where k > 100
+create function seen() returns bigint language sql as 'select count(*) from orders'
+do $$ declare r record; begin
+  for r in select id, k, seen() from orders where id < 4 or id > 80 order by id loop
+    raise notice '% % %', r.id, r.k, r.seen;
+    insert into orders(k) values (-1);
+    update orders set k = k + 1;
+    begin delete from items; perform 1 / 0; exception when division_by_zero then null; end;
+  end loop; end $$
+do $$ declare r record; n int = 0; begin
+  for r in select id, k, seen() from orders loop
+    n = n + r.k;
+    insert into orders(k) values (-1);
+    update orders set k = k + 1;
+  end loop; raise notice '%', n; end $$
+do $$ declare r record; begin for r in select seen() from items loop truncate items; end loop; end $$
+do $$ declare r record; begin for r in select seen() where false loop null; end loop; raise notice '% %', r, found; end $$
