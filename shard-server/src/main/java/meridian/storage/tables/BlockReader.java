@@ -33,12 +33,25 @@ record BlockReader(TableFiles files, TableFiles.Source source, BlockCodec codec,
     try {
       return cache.get(file, ref.position(), () -> load(file, ref, bounds.get()));
     } catch (TableFiles.Unreadable | IllegalArgumentException failure) {
-      throw new DamagedBlock(
-          slice.table(),
-          RowSpan.of(bounds.get().keys()).intersect(slice.span()),
-          "%s, offset %d: %s"
-              .formatted(files.describe(file), ref.position(), failure.getMessage()));
+      throw damage(slice, ref, bounds.get(), failure);
     }
+  }
+
+  /// Like [#read], but only compares the checksum, which takes far less time than decoding.
+  void verify(Slice slice, BlockRef ref, Supplier<RowSpan> bounds) {
+    try {
+      var _ = verified(slice.table().file(), ref);
+    } catch (TableFiles.Unreadable | IllegalArgumentException failure) {
+      throw damage(slice, ref, bounds.get(), failure);
+    }
+  }
+
+  private DamagedBlock damage(Slice slice, BlockRef ref, RowSpan bounds, Exception failure) {
+    return new DamagedBlock(
+        slice.table(),
+        RowSpan.of(bounds.keys()).intersect(slice.span()),
+        "%s, offset %d: %s"
+            .formatted(files.describe(slice.table().file()), ref.position(), failure.getMessage()));
   }
 
   /// Returns the stored form of a table's root block, unless that is damaged.

@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import meridian.model.Key;
 import meridian.model.Timestamp;
@@ -54,7 +55,7 @@ record RunReader(BlockReader blocks) {
 
   /// Reads each table's newest row of each key. A key can therefore have several rows.
   RowCursor newestRows(List<Run> runs, RowSpan span, boolean reverse) {
-    return merge(runs, span, reverse, List.of(table -> Optional.of(table.newest())));
+    return merge(runs, span, reverse, List.of(table -> Optional.of(table.newest())), rows -> rows);
   }
 
   /// Reads all rows, but may omit those before a timestamp.
@@ -66,7 +67,20 @@ record RunReader(BlockReader blocks) {
         reverse,
         List.of(
             table -> Optional.of(table).filter(isRecent).map(Table::newest),
-            table -> Optional.of(table).filter(isRecent).flatMap(Table::history)));
+            table -> Optional.of(table).filter(isRecent).flatMap(Table::history)),
+        rows -> rows);
+  }
+
+  /// Verifies the data blocks that overlap a span, and returns the first position of each.
+  ///
+  /// @param progress receives the stored size of each block
+  RowCursor verifiedBlocks(List<Run> runs, RowSpan span, LongConsumer progress) {
+    return merge(
+        runs,
+        span,
+        false,
+        List.of(table -> Optional.of(table.newest()), Table::history),
+        tree -> () -> tree.verifyNext(progress));
   }
 
   RowCursor allRows(List<Run> runs, RowSpan span) {
@@ -101,13 +115,19 @@ record RunReader(BlockReader blocks) {
       List<Run> runs,
       RowSpan span,
       boolean reverse,
-      List<Function<Table, Optional<Table.Tree>>> trees) {
+      List<Function<Table, Optional<Table.Tree>>> trees,
+      Function<TreeCursor, RowCursor> reading) {
     List<RowCursor> cursors = new ArrayList<>();
     for (Run run : span.isEmpty() ? List.<Run>of() : runs) {
       List<Slice> slices = run.overlapping(span);
       for (var tree : trees) {
         cursors.add(
-            new RunCursor(reverse ? slices.reversed() : slices, tree, span, reverse, blocks));
+            new RunCursor(
+                reverse ? slices.reversed() : slices,
+                slice ->
+                    tree.apply(slice.table())
+                        .map(root -> new TreeCursor(blocks, slice, root, span, reverse))
+                        .map(reading)));
       }
     }
     return cursors.size() == 1 ? cursors.getFirst() : new MergedCursor(cursors, reverse);
@@ -119,17 +139,9 @@ record RunReader(BlockReader blocks) {
     private final Function<Slice, Optional<RowCursor>> open;
     private RowCursor current = Optional::empty;
 
-    RunCursor(
-        List<Slice> slices,
-        Function<Table, Optional<Table.Tree>> tree,
-        RowSpan span,
-        boolean reverse,
-        BlockReader blocks) {
+    RunCursor(List<Slice> slices, Function<Slice, Optional<RowCursor>> open) {
       this.slices = slices.iterator();
-      this.open =
-          slice ->
-              tree.apply(slice.table())
-                  .map(root -> new TreeCursor(blocks, slice, root, span, reverse));
+      this.open = open;
     }
 
     @Override

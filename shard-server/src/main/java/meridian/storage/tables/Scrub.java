@@ -45,9 +45,10 @@ public final class Scrub {
     return unread.isEmpty();
   }
 
-  /// Reads about `bytesMax` of rows, or up to the first finding. Flushes can run meanwhile.
+  /// Verifies about `bytesMax` of stored blocks, or up to the first finding. Flushes can run
+  /// meanwhile.
   ///
-  /// @param progress receives the size of the rows that were read
+  /// @param progress receives the size of those blocks
   public Optional<Finding> step(long bytesMax, LongConsumer progress) {
     if (unread.isEmpty()) {
       reader = new RunReader(blocks.onDevice());
@@ -85,22 +86,22 @@ public final class Scrub {
   }
 
   private long read(List<Run> runs, long bytesMax) {
-    RowCursor cursor = reader.allRows(runs, new RowSpan(position, RowPosition.END));
-    long bytes = 0;
-    Optional<Row> last = Optional.empty();
-    try {
-      while (bytes < bytesMax) {
-        last = cursor.next();
-        if (last.isEmpty()) {
-          position = RowPosition.END;
-          break;
-        }
-        bytes += last.get().sizeBytes();
+    RowPosition start = position;
+    long[] bytes = {0};
+    RowCursor cursor =
+        reader.verifiedBlocks(runs, new RowSpan(start, RowPosition.END), size -> bytes[0] += size);
+    // The first blocks begin before the start. A step that ended with them would never advance.
+    while (bytes[0] < bytesMax || position.equals(start)) {
+      Optional<Row> block = cursor.next();
+      if (block.isEmpty()) {
+        position = RowPosition.END;
+        break;
       }
-    } finally { // After damage, too, the next step continues behind the last intact row.
-      last.ifPresent(row -> position = row.position().next());
+      if (!block.get().position().isBefore(position)) {
+        position = block.get().position().next();
+      }
     }
-    return bytes;
+    return bytes[0];
   }
 
   private boolean isReadable(Slice slice) {

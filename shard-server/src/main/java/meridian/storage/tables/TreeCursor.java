@@ -3,6 +3,7 @@ package meridian.storage.tables;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
@@ -80,6 +81,24 @@ final class TreeCursor implements RowCursor {
     return advance(level, _ -> true)
         ? Optional.of(blocks[depth].row(rows[depth]))
         : Optional.empty();
+  }
+
+  /// Verifies the next data block, and returns its index entry. A tree of one block has no index,
+  /// and returns its rows instead.
+  ///
+  /// @param progress receives the block's stored size
+  Optional<Row> verifyNext(LongConsumer progress) {
+    if (tree.height() == 0) {
+      progress.accept(isStarted ? 0 : tree.root().length());
+      return nextAt(0);
+    }
+    Optional<Row> entry = nextAt(tree.height() - 1);
+    if (entry.isPresent()) {
+      BlockRef ref = BlockRef.decode(blocks[depth].payload(rows[depth]));
+      reader.verify(slice, ref, this::childBounds);
+      progress.accept(ref.length());
+    }
+    return entry;
   }
 
   private Optional<Row> next(Predicate<ByteBuffer> admits) {

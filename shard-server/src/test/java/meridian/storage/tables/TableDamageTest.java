@@ -1,6 +1,7 @@
 package meridian.storage.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -91,6 +92,29 @@ class TableDamageTest {
     assertEquals(List.of(), compare(store));
     disk.failNextReads(4);
     assertEquals(Optional.empty(), store.newScrub().step(Long.MAX_VALUE, _ -> {}));
+  }
+
+  /// Rule M27. Each step begins within blocks that the previous one has verified.
+  @Test
+  void aScrubInTheSmallestStepsEndsAndFindsWhatOneStepFinds() {
+    for (int seed = 0; seed < 30; seed++) {
+      MemoryDisk disk = intact.copy();
+      assertTrue(disk.damage(MemoryDisk.Fault.FLIPPED_BIT, new SplittableRandom(seed)));
+      TableStore store = disk.openState();
+      assertEquals(findsDamage(store, Long.MAX_VALUE), findsDamage(store, 1), "seed " + seed);
+    }
+    assertFalse(findsDamage(reference, 1));
+  }
+
+  private static boolean findsDamage(TableStore store, long stepBytes) {
+    Scrub scrub = store.newScrub();
+    for (int step = 0; step < 10_000; step++) {
+      boolean hasFound = scrub.step(stepBytes, _ -> {}).isPresent();
+      if (hasFound || scrub.isBetweenPasses()) {
+        return hasFound;
+      }
+    }
+    throw new AssertionError("the scrub does not advance");
   }
 
   private void trials(int count) {

@@ -227,7 +227,11 @@ public final class MetricCatalog {
   public static final Metric DAMAGED_RANGES =
       add("meridian_damaged_ranges", Metric.Type.GAUGE, "", "Ranges that await repair");
   public static final Metric SCRUBBED_BYTES =
-      add("meridian_scrubbed_bytes_total", Metric.Type.COUNTER, "", "Rows verified by the scrub");
+      add(
+          "meridian_scrubbed_bytes_total",
+          Metric.Type.COUNTER,
+          "",
+          "Stored bytes verified by the scrub");
   public static final Metric SCRUB_PASSES =
       add("meridian_scrub_passes_total", Metric.Type.COUNTER, "", "Completed scrubs");
   public static final Metric GC_PAUSES =
