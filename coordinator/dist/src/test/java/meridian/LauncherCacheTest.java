@@ -133,6 +133,15 @@ class LauncherCacheTest {
   }
 
   @Test
+  void onlyTheTrainingRunLacksTheOptimizingCompiler() throws Exception {
+    assertEquals("trains quick", calls("", "server"));
+    List<String> runs = Files.readAllLines(folder.resolve("options"));
+    assertTrue(runs.getFirst().contains(" -XX:TieredStopAtLevel=2 "), runs.getFirst());
+    assertFalse(runs.getLast().contains("TieredStopAtLevel"), runs.getLast());
+    assertTrue(runs.getLast().contains(" -XX:Tier2ProfileDelayFactor="), runs.getLast());
+  }
+
+  @Test
   void onlyTheHeapOfANodeFollowsTheMemory() throws Exception {
     var machine = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     assumeTrue(machine.getTotalMemorySize() >= 2L << 30, "a small machine has another rule");

@@ -18,7 +18,7 @@ public final class GatewayCommandLine {
   private static final Pattern INHERITED =
       Pattern.compile(
           "--(enable-native-access|sun-misc|add-opens).*|-Djava\\.(net|io)\\..*|-Xlog:aot.*"
-              + "|-XX:[+-]?(Unlock|AOTCache=|AOT\\w+Caching|UseCompactObjectHeaders|UseTransparentHugePages|Tiered|\\w*Inline).*");
+              + "|-XX:[+-]?(Unlock|AOTCache=|AOT\\w+Caching|UseCompactObjectHeaders|UseTransparentHugePages|Tier|\\w*Inline).*");
 
   private GatewayCommandLine() {}
 
