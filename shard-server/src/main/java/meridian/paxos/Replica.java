@@ -60,6 +60,9 @@ public final class Replica {
   /// The state is partial until this slot is applied, and the replica must not lead before then.
   private long wholeFromSlot;
 
+  /// Whether the newest configuration may be known only in memory.
+  private boolean isConfigurationUnstored;
+
   /// Creates a replica from its recovered state.
   ///
   /// @param applied the last slot that the state machine has already applied
@@ -91,6 +94,7 @@ public final class Replica {
     this.change = new MemberChange(this, membership, machine);
     this.vacancy = new DeadLeaderDetector(membership, timing);
     this.suspicion = new ElectionTimer(membership, timing, random, acceptor);
+    this.isConfigurationUnstored = isPreviousMemberWithoutLog();
     suspicion.start(now);
   }
 
@@ -310,9 +314,24 @@ public final class Replica {
 
   /// Records a chosen configuration, and stores it with the replica's promise.
   public void learn(Configuration chosen, Effects out) {
-    if (membership.learn(chosen)) {
-      out.write(new LogWrite.Configured(shard, chosen));
+    isConfigurationUnstored |= membership.learn(chosen);
+    storeConfiguration(out);
+  }
+
+  /// A previous member waits with this until it has a log. Its disk would otherwise look like that
+  /// of a replica that has left, and after a restart it could not promise again (rule N6).
+  private void storeConfiguration(Effects out) {
+    if (isConfigurationUnstored && !isPreviousMemberWithoutLog()) {
+      isConfigurationUnstored = false;
+      out.write(new LogWrite.Configured(shard, membership.newest()));
     }
+  }
+
+  private boolean isPreviousMemberWithoutLog() {
+    return !membership.isMember()
+        && membership.newest().before().contains(membership.self())
+        && acceptor.logBallot().equals(Ballot.ZERO)
+        && acceptor.log().slotLast() == 0;
   }
 
   private void handOver(Leader leading, NodeId to, Now now) {
@@ -443,6 +462,7 @@ public final class Replica {
     Invariant.check(slot > applied, "%s: snapshot of slot %s, applied %s", shard, slot, applied);
     applied = slot;
     acceptor.restored(slot, origin, out);
+    storeConfiguration(out);
     election.resumeFetch(out);
   }
 
@@ -640,6 +660,7 @@ public final class Replica {
     suspicion.heard(now);
     vacancy.heardLeader();
     follower.on(m, from, out);
+    storeConfiguration(out); // The replica may have just received its first log.
     if (acceptor.logBallot().equals(m.ballot())) {
       acceptor.choose(Math.max(m.chosenThrough(), follower.chosenThrough()));
       applyChosen(now, out);

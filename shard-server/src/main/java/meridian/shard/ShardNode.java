@@ -170,7 +170,7 @@ public final class ShardNode implements Node {
   /// Whether the disk holds a live replica, rather than the remains of a removed one.
   private boolean isHeld(ShardMap.Shard shard, RecoveredLog log) {
     List<NodeId> members = log.configuration().map(Configuration::members).orElse(shard.replicas());
-    return log.hasLog() || members.contains(self);
+    return log.hasLog() || (members.contains(self) && !log.isPromiseAhead());
   }
 
   private ShardReplica open(ShardMap.Shard shard, RecoveredLog log, Now now, Effects out) {
@@ -216,7 +216,10 @@ public final class ShardNode implements Node {
             && !layout.present().map().isDissolved(m.shard());
     if (isWanted) {
       left.remove(m.shard());
-      out.write(new LogWrite.Configured(m.shard(), m.configuration()));
+      // A replica that opens only to promise stores the configuration with its first log (rule N6).
+      if (m.wish() == PaxosMessage.Wish.KEEP || m.configuration().isMember(self)) {
+        out.write(new LogWrite.Configured(m.shard(), m.configuration()));
+      }
       var shard =
           new ShardMap.Shard(m.shard(), m.range(), m.generation(), m.configuration().members());
       open(shard, log.withConfiguration(m.configuration()), now, out);
@@ -228,14 +231,14 @@ public final class ShardNode implements Node {
   /// from a majority of the previous ones (rule N6).
   ///
   /// A node that had a log and erased it on leaving must not take part (rule N7). Such a node is
-  /// recognized by its stored promise, whose ballot already belongs to the new configuration. The
+  /// recognized by having stored both the new configuration and a promise that belongs to it. The
   /// announcement must come from a member, since other nodes may not know the shard's key range.
   private boolean owesPromise(PaxosMessage.Members m, NodeId from, RecoveredLog log) {
     Configuration next = m.configuration();
     return m.wish() == PaxosMessage.Wish.KNOW
         && next.isMember(from)
         && next.before().contains(self)
-        && log.promised().configuration() < next.number();
+        && (log.promised().configuration() < next.number() || log.isPromiseAhead());
   }
 
   /// Opens a replica of a new migration target, and erases the replicas of dissolved shards.

@@ -72,6 +72,12 @@ public record RecoveredLog(
     return configuration.filter(known -> known.number() > asked.number()).isEmpty();
   }
 
+  /// Whether the promise belongs to a later configuration than the stored one. Only a previous
+  /// member that never had a log stores such a promise (rule N6).
+  public boolean isPromiseAhead() {
+    return promised.configuration() > configuration.map(Configuration::number).orElse(0);
+  }
+
   /// Whether this replica has accepted a log, rather than only made promises.
   public boolean hasLog() {
     return logBallot.isAbove(Ballot.ZERO) || !entries.isEmpty() || cutThrough > 0;

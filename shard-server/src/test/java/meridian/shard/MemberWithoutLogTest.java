@@ -4,10 +4,12 @@ import static meridian.shard.TransferFixture.A;
 import static meridian.shard.TransferFixture.B;
 import static meridian.shard.TransferFixture.C;
 import static meridian.shard.TransferFixture.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import meridian.entry.Ballot;
 import meridian.entry.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -15,11 +17,13 @@ import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
+import meridian.storage.LogWrite;
+import meridian.storage.RecoveredLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// C is replaced before it has any log, and restarts. A is lost before the next configuration has a
-/// leader, so the election needs C's promise (rule N6).
+/// C is replaced before it has any log, promises to a candidate, and restarts. A is lost before the
+/// next configuration has a leader, so the election needs C's promise again (rule N6).
 class MemberWithoutLogTest {
   private static final NodeId D = new NodeId(4);
   private static final Configuration NEXT =
@@ -37,9 +41,16 @@ class MemberWithoutLogTest {
     var order = new PaxosMessage.ChangeMembers(SHARD, 0, NEXT.members());
     fixture.step(A, new Input.Deliver(A, Timestamp.ZERO, order));
     fixture.run(2_000_000, A, B, D);
-    tellC(A, KeyRange.ALL);
-    fixture.restart(C);
+    promiseAndRestart(1);
     fixture.lost = _ -> false;
+  }
+
+  private void promiseAndRestart(long round) {
+    var ballot = new Ballot(Ballot.before(NEXT.number()).round() + round, A);
+    tellC(A, KeyRange.ALL);
+    fixture.step(C, new Input.Deliver(A, Timestamp.ZERO, new PaxosMessage.Prepare(SHARD, ballot)));
+    assertEquals(ballot, fixture.machines.get(C).replica().replica().ballot());
+    fixture.restart(C);
   }
 
   private void tellC(NodeId from, KeyRange range) {
@@ -55,6 +66,46 @@ class MemberWithoutLogTest {
 
     tellC(B, KeyRange.ALL);
     assertFalse(fixture.machines.get(C).node.replica(SHARD).isPresent());
+    fixture.restart(C);
+    tellC(B, KeyRange.ALL);
+    assertFalse(fixture.machines.get(C).node.replica(SHARD).isPresent());
+  }
+
+  @Test
+  void itPromisesAfterEveryRestart() {
+    promiseAndRestart(2);
+    promiseAndRestart(3);
+    fixture.run(8_000_000, B, C, D);
+    assertTrue(fixture.leads(B) || fixture.leads(D));
+  }
+
+  @Test
+  void itStoresTheConfigurationWithItsFirstLog() {
+    fixture.lost =
+        letter ->
+            letter.message() instanceof PaxosMessage.Members told
+                && told.wish() == PaxosMessage.Wish.LEAVE;
+    fixture.run(8_000_000, B, C, D);
+    fixture.restart(C);
+    assertEquals(NEXT, fixture.machines.get(C).replica().group().configuration());
+    assertFalse(recovered().isPromiseAhead());
+  }
+
+  /// Release 0.5.0 stores the configuration as soon as it hears of it.
+  @Test
+  void itPromisesIfItHasStoredOnlyTheConfiguration() {
+    fixture.loseDisk(C);
+    fixture.machines.get(C).log.commit(List.of(new LogWrite.Configured(SHARD, NEXT)));
+    fixture.restart(C);
+    fixture.run(8_000_000, B, C, D);
+    assertTrue(fixture.leads(B) || fixture.leads(D));
+  }
+
+  private RecoveredLog recovered() {
+    TransferFixture.Machine machine = fixture.machines.get(C);
+    return RecoveredStores.of(machine.openLog(), machine.state)
+        .logs()
+        .getOrDefault(SHARD, RecoveredLog.EMPTY);
   }
 
   @Test
