@@ -1,21 +1,19 @@
 package meridian.server.etcd;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Gatherers;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
-import meridian.client.ReadTransaction;
-import meridian.client.Wanted;
 import meridian.model.EtcdLeaseRows;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Limits;
 import meridian.txn.Entry;
 
 /// Ends the leases whose deadlines the lease clock has reached. A pass reads only the part of the
@@ -26,6 +24,7 @@ public final class LeaseReaper {
   /// A renewal that was slower than its time to live adds a row behind the last pass.
   private static final long FULL_PASS_MILLIS = 60_000;
 
+  private static final int KEYS_PER_PROBE = 1_000;
   private static final int FAILED_MAX = 100_000;
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(5);
@@ -93,11 +92,7 @@ public final class LeaseReaper {
   /// finds it gone. It reads the clock again too, since it may have waited for an import that has
   /// replaced both (rule X32).
   private static void end(Database db, List<Long> ids, LongSupplier storedClock, Duration timeout) {
-    // A commit that waits for an unavailable shard would keep all its other keys locked.
-    Database probing = db.withTimeout(PROBE_TIMEOUT);
-    probing
-        .read(ReadOptions.NEAREST, tx -> spanOfKeys(tx, ids))
-        .ifPresent(probing::afterAllCommits);
+    probeShardsOfKeys(db.withTimeout(PROBE_TIMEOUT), ids);
     var _ =
         db.withTimeout(timeout)
             .revisions()
@@ -114,22 +109,18 @@ public final class LeaseReaper {
                 });
   }
 
-  private static Optional<KeyRange> spanOfKeys(ReadTransaction tx, List<Long> ids) {
-    List<Wanted> ends = new ArrayList<>();
-    for (long id : ids) {
-      ends.add(new Wanted(EtcdLeaseRows.attachedTo(id), 1, false));
-      ends.add(new Wanted(EtcdLeaseRows.attachedTo(id), 1, true));
-    }
-    tx.readAhead(ends);
-    List<Key> keys =
-        ends.stream()
-            .map(end -> end.reverse() ? tx.scan(end.range()).reverse() : tx.scan(end.range()))
-            .flatMap(scan -> scan.limit(1).stream())
-            .map(row -> EtcdLeaseRows.attachedKey(row.key()))
-            .sorted()
-            .toList();
-    return keys.isEmpty()
-        ? Optional.empty()
-        : Optional.of(KeyRange.of(keys.getFirst(), keys.getLast().next()));
+  /// Throws unless the shards of the leases' keys answer. A commit that waits for an unavailable
+  /// shard would keep all its other keys locked. The shards between those keys do not matter.
+  private static void probeShardsOfKeys(Database db, List<Long> ids) {
+    ids.stream()
+        .flatMap(id -> db.scan(EtcdLeaseRows.attachedTo(id), ReadOptions.NEAREST).stream())
+        .map(row -> neighbour(EtcdLeaseRows.attachedKey(row.key())))
+        .gather(Gatherers.windowFixed(KEYS_PER_PROBE))
+        .forEach(keys -> db.getAll(keys, ReadOptions.STRICT));
+  }
+
+  /// Returns a key of the same shard that is unlikely to have a value, so that the answer is small.
+  private static Key neighbour(Key key) {
+    return key.size() < Limits.KEY_BYTES_MAX ? key.next() : key;
   }
 }

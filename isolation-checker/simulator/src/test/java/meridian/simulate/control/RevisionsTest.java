@@ -44,6 +44,7 @@ import meridian.revision.AtRevision;
 import meridian.revision.Body;
 import meridian.revision.PlainPut;
 import meridian.revision.RevisionUnavailable;
+import meridian.server.etcd.LeaseReaper;
 import meridian.server.etcd.LeaseStore;
 import meridian.server.etcd.LeaseTasks;
 import meridian.shard.Tuning;
@@ -530,6 +531,32 @@ class RevisionsTest {
     long counted = LeaseStore.clock(db).orElseThrow();
     assertTrue(counted > 0);
     return counted;
+  }
+
+  @Test
+  void aLeaseEndsWhileAShardBetweenItsKeysIsUnavailable() {
+    KeyRange between = KeyRange.of(key("f"), key("g"));
+    put(first, A);
+    cluster.oracles().etcd().covered(cluster.oracles().etcd().start(), 1);
+    first.dropRequests(
+        request ->
+            request instanceof ClientMessage.Read read
+                && read.ranges().stream().anyMatch(range -> range.keys().overlaps(between)));
+    Map<Key, Value> left =
+        first.call(
+            operator,
+            connection -> {
+              Database db = connection.withReservedKeys();
+              EtcdLeaseRows.granted(1, 2, 3_000).forEach(db::put);
+              for (Key key : List.of(A, Z)) {
+                db.put(key, leased(1));
+                db.put(EtcdLeaseRows.attached(1, key), Value.EMPTY);
+              }
+              db.afterAllCommits(KeyRange.prefix(EtcdSpace.LEASES));
+              new LeaseReaper().pass(db, () -> 3_000);
+              return db.getAll(List.of(A, Z, EtcdLeaseRows.state(1)));
+            });
+    assertEquals(Map.of(), left);
   }
 
   /// The rows are those that the loss of one shard's commits can leave.
