@@ -44,7 +44,8 @@ public record MapView(
     }
   }
 
-  /// A shard. Leader, bytes, load and copies are absent until its leader reports.
+  /// A shard. Leader, bytes, load and copies are absent until its leader reports. The directory
+  /// never has bytes or load.
   ///
   /// @param copies for each future member, the log entries that it still lacks
   /// @param isLed whether this configuration has a leader

@@ -83,14 +83,17 @@ final class MapRoutes {
     Optional<ClusterMeasurements.Shard> report = reports.of(shard.shard());
     boolean isLed =
         report.filter(last -> last.ballot().configuration() >= shard.configuration()).isPresent();
+    // The directory's reports have no size and no load, since writing a report would change both.
+    Optional<ClusterMeasurements.Shard> measured =
+        report.filter(_ -> !id.equals(ShardId.DIRECTORY));
     return new MapView.Shard(
         id.toString(),
         id.equals(ShardId.DIRECTORY) ? "directory" : ShardDescriptions.keys(shard.shard().range()),
         shard.configuration(),
         shard.members().stream().map(NodeId::toString).toList(),
         report.map(last -> last.ballot().leader().toString()),
-        report.map(last -> last.bytes().total()),
-        report.map(last -> last.load().total()),
+        measured.map(last -> last.bytes().total()),
+        measured.map(last -> last.load().total()),
         report.map(MapRoutes::copies),
         isLed,
         planner.unmet(shard).map(what -> "its policy " + what),
