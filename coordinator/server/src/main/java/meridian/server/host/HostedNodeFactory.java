@@ -333,7 +333,7 @@ final class HostedNodeFactory {
         gatekeeper,
         NodeDriver.Settings.DEFAULT,
         config.tls().certificates(),
-        directory.logins(),
+        new UnconfirmedDiskRefusal(directory.logins(), gatekeeper),
         NodeIdentityVerifier.of(config, controlPlane, gatekeeper),
         colocation,
         Optional.empty());

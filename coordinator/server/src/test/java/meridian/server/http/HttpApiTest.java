@@ -2,12 +2,14 @@ package meridian.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,6 +37,8 @@ import meridian.cert.Authority.Validity;
 import meridian.client.Database;
 import meridian.client.Login;
 import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.client.RetriableException;
 import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
 import meridian.model.Key;
@@ -55,6 +59,7 @@ import meridian.server.telemetry.MetricCatalog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The route table and the metric catalog, against a running server.
@@ -68,6 +73,12 @@ class HttpApiTest {
   private HostedNode node;
 
   private int start(String extra) throws Exception {
+    startWithEmptyDisk(extra);
+    node.createCluster().await();
+    return HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
+  }
+
+  private void startWithEmptyDisk(String extra) throws Exception {
     String yaml =
         """
         cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: 1}]}
@@ -79,8 +90,6 @@ class HttpApiTest {
     Path file = Files.writeString(folder.resolve("node.yaml"), yaml + extra);
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
-    node.createCluster().await();
-    return HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
   }
 
   @AfterEach
@@ -137,6 +146,34 @@ class HttpApiTest {
                 .filter(line -> line.startsWith("# TYPE "))
                 .map(line -> line.split(" ", -1)[2])
                 .toList()));
+  }
+
+  @Test
+  void aClientLearnsThatTheServerWaitsForInit() throws Exception {
+    startWithEmptyDisk("");
+    String address = "127.0.0.1:" + node.server().port();
+    Options impatient = Options.defaults().withConnectTimeout(Duration.ofSeconds(3));
+    var error = assertThrows(RetriableException.class, () -> Meridian.connect(address, impatient));
+    assertTrue(String.valueOf(error.getMessage()).contains("`meridian init`"), error::toString);
+
+    node.createCluster().await();
+    Meridian.connect(address).close();
+  }
+
+  /// The console shows the measured size, which a size of zero in the map would contradict.
+  @Test
+  @Timeout(60)
+  void theMapStatesNoSizeOfTheDirectory() throws Exception {
+    int health = start("");
+    JsonArray shards;
+    do {
+      Thread.sleep(100);
+      shards =
+          new JsonObject(send(request(health, "GET", "/map", "")).body()).getJsonArray("shards");
+    } while (shards.getJsonObject(0).getValue("leader") == null
+        || shards.getJsonObject(1).getValue("bytes") == null);
+    assertEquals("directory", shards.getJsonObject(0).getString("keys"));
+    assertNull(shards.getJsonObject(0).getValue("bytes"));
   }
 
   @Test
