@@ -7,6 +7,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.AttributeKey;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -30,7 +31,8 @@ public final class PortGuard {
   /// The limits of a port.
   ///
   /// @param unreadBytes the limit on received but unprocessed bytes, over all connections
-  /// @param idleMillis a connection is closed after this long without data, or without a session
+  /// @param idleMillis a connection is closed after this long without data, or without a session,
+  ///   unless it is downloading a response
   public record Bounds(int connections, long unreadBytes, int idleMillis) {
     private static final int IDLE_MILLIS = 60_000;
 
@@ -102,7 +104,7 @@ public final class PortGuard {
         .connectionHandler(this::callerOf)
         .requestHandler(
             request -> {
-              callerOf(request.connection()).onRequest(request.connection());
+              callerOf(request.connection()).onRequest(request);
               requests.handle(request);
             });
   }
@@ -193,6 +195,9 @@ public final class PortGuard {
     private boolean hasSentMessage;
     private boolean isGone;
 
+    /// Present once the connection has had a request other than a gRPC call.
+    private Optional<DownloadProgress> download = Optional.empty();
+
     /// The callback for the progress of a large message; present only if the caller is a node.
     private Optional<Runnable> onNodeProgress = Optional.empty();
 
@@ -217,9 +222,13 @@ public final class PortGuard {
       return hasSentMessage && hasStreams();
     }
 
-    void onRequest(HttpConnection now) {
-      connection = now;
+    void onRequest(HttpServerRequest request) {
+      connection = request.connection();
       idleChecks = 0;
+      if (download.isEmpty()
+          && !String.valueOf(request.getHeader("content-type")).startsWith("application/grpc")) {
+        download = Optional.of(DownloadProgress.watch(channel));
+      }
       http2()
           .map(Http2ConnectionHandler::decoder)
           .filter(decoder -> !(decoder.frameListener() instanceof Arrivals))
@@ -227,7 +236,13 @@ public final class PortGuard {
     }
 
     void checkIdle() {
-      idleChecks = hasSession() ? 0 : idleChecks + 1;
+      boolean isDownloading = download.map(DownloadProgress::takeProgress).orElse(false);
+      if (isDownloading) {
+        // The reader of a long response need not send anything.
+        Optional.ofNullable(channel.pipeline().get(IdleStateHandler.class))
+            .ifPresent(IdleStateHandler::resetReadTimeout);
+      }
+      idleChecks = hasSession() || isDownloading ? 0 : idleChecks + 1;
       if (idleChecks > IDLE_CHECKS) {
         close();
       } else if (hasStreams()) {

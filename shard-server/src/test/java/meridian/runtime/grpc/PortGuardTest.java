@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.server.GrpcServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.Test;
 class PortGuardTest {
   private static final int MIB = 1 << 20;
   private static final int FILES_MAX = 64;
+  private static final int DOWNLOAD_BYTES = 16 * MIB;
   private static final int NEVER = 600_000;
 
   private final Vertx vertx = NodeServer.vertx(1, FILES_MAX);
@@ -45,7 +50,16 @@ class PortGuardTest {
                 new PortGuard.Bounds(connections, 4 * MIB, idleMillis),
                 "n1",
                 refused::incrementAndGet)
-            .server(vertx, GrpcServices.serverOptions(), grpc)
+            .server(
+                vertx,
+                GrpcServices.serverOptions(),
+                request -> {
+                  if ("/download".equals(request.path())) {
+                    request.response().end(Buffer.buffer(new byte[DOWNLOAD_BYTES]));
+                  } else {
+                    grpc.handle(request);
+                  }
+                })
             .listen(0, Nodes.HOST)
             .await()
             .actualPort();
@@ -132,6 +146,34 @@ class PortGuardTest {
       restless.send(RawConnection.RESET, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
     }
     restless.await(RawConnection.GO_AWAY);
+  }
+
+  @Test
+  void aSlowDownloadEndsAndAStalledOneIsClosed() throws Exception {
+    start(100, 3_000);
+    try (Socket slow = download();
+        Socket stalled = download()) {
+      int slowBytes = 0;
+      for (int i = 0; i < 60; i++) {
+        slowBytes += slow.getInputStream().readNBytes(64 * 1024).length;
+        Thread.sleep(100);
+      }
+      slow.getInputStream().skipNBytes(DOWNLOAD_BYTES - slowBytes);
+      // By the time that the finished connection is idle, the stalled one has been closed.
+      assertTrue(slow.getInputStream().readAllBytes().length > 0);
+      assertTrue(stalled.getInputStream().readAllBytes().length < DOWNLOAD_BYTES);
+    }
+  }
+
+  private Socket download() throws IOException {
+    var socket = new Socket();
+    socket.setReceiveBufferSize(64 * 1024);
+    socket.setSoTimeout(20_000);
+    socket.connect(new InetSocketAddress(Nodes.HOST, port));
+    socket
+        .getOutputStream()
+        .write("GET /download HTTP/1.1\r\nHost: n1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    return socket;
   }
 
   @Test
