@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import meridian.client.grpc.Dial;
 import meridian.client.grpc.LargePacketProbe;
+import meridian.client.grpc.NonGrpcResponses;
 import meridian.client.grpc.ReceiveTimeTracker;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -227,6 +228,7 @@ final class CoordinatorStream {
       this.dial = dial;
       this.request = request;
       this.arrivals = ReceiveTimeTracker.of(request.connection());
+      NonGrpcResponses.markAsFailed(request.connection());
       request.connection().exceptionHandler(broken -> {}); // Vert.x logs unhandled errors as severe
       request.exceptionHandler(broken -> failStream(NetworkErrors.describe(broken)));
       request
@@ -404,7 +406,7 @@ final class CoordinatorStream {
     private static String reason(GrpcClientResponse<Buffer, Buffer> response) {
       String type = response.headers().get(HttpHeaders.CONTENT_TYPE);
       if (type == null || !type.startsWith("application/grpc")) {
-        return "this port does not speak gRPC: use a server's client port, not its health port";
+        return NonGrpcResponses.REASON;
       }
       String message = response.statusMessage();
       return response.status() + (message == null || message.isEmpty() ? "" : ": " + message);

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import meridian.client.grpc.Dial;
+import meridian.client.grpc.NonGrpcResponses;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.tls.Certificates;
@@ -34,6 +35,8 @@ final class GrpcTransport implements Transport {
   static {
     // `connect` and each transaction already report a failed connection attempt, with a reason.
     Channels.EVICTION_LOG.setLevel(Level.SEVERE);
+    Channels.CONNECTION_LOG.setFilter(
+        line -> !NonGrpcResponses.isHttp1(String.valueOf(line.getMessage())));
   }
 
   private final List<Endpoint> endpoints;

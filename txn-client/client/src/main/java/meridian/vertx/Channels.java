@@ -18,6 +18,10 @@ public final class Channels {
   public static final Logger EVICTION_LOG =
       Logger.getLogger("io.vertx.core.http.impl.HttpClientConnection");
 
+  /// The logger for the errors of a connection that has no exception handler. A caller can set one
+  /// only after the HTTP/2 handshake.
+  public static final Logger CONNECTION_LOG = Logger.getLogger(ConnectionBase.class.getName());
+
   private Channels() {}
 
   public static Channel of(HttpConnection connection) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -119,6 +120,22 @@ class GrpcTransportTest {
   /// An operator can give a client a server's health port, which speaks HTTP/2 but not gRPC.
   @Test
   void aPortWithoutGrpcIsReportedWithoutALogMessage() throws Exception {
+    assertReportedSilently(new HttpServerOptions(), 404);
+  }
+
+  @Test
+  void aSuccessfulResponseWithoutGrpcIsReportedWithoutALogMessage() throws Exception {
+    assertReportedSilently(new HttpServerOptions(), 200);
+  }
+
+  /// A gateway's health port speaks only HTTP/1.
+  @Test
+  void aPortWithoutHttp2IsReportedWithoutALogMessage() throws Exception {
+    assertReportedSilently(new HttpServerOptions().setHttp2ClearTextEnabled(false), 200);
+  }
+
+  private static void assertReportedSilently(HttpServerOptions options, int status)
+      throws InterruptedException {
     var logged = new ByteArrayOutputStream();
     var handler = new StreamHandler(logged, new SimpleFormatter());
     Logger responses = Logger.getLogger("io.vertx");
@@ -127,10 +144,10 @@ class GrpcTransportTest {
     try {
       int port =
           vertx
-              .createHttpServer()
+              .createHttpServer(options)
               .requestHandler(
                   request ->
-                      request.response().setStatusCode(404).setChunked(true).write("not found"))
+                      request.response().setStatusCode(status).setChunked(true).write("a page"))
               .listen(0, "127.0.0.1")
               .await()
               .actualPort();

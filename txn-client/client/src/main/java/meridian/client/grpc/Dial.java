@@ -76,6 +76,9 @@ public final class Dial {
 
   /// Returns a human-readable explanation of a connection failure.
   public String whyNotReached(Throwable failure) {
+    if (NonGrpcResponses.isHttp1(String.valueOf(failure.getMessage()))) {
+      return NonGrpcResponses.REASON;
+    }
     Optional<String> ofTls = certificates.flatMap(ours -> Handshakes.explain(failure, ours));
     // Vert.x throws this if the peer closes the connection before HTTP/2 starts. With TLS 1.3 the
     // client's handshake has finished by then, because the server checks the client's certificate
