@@ -3,6 +3,7 @@ package meridian.runtime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -68,12 +69,20 @@ public final class LocalTransport implements Transport {
 
   @Override
   public void open(int endpoint) {
-    loop.accept(() -> client.ifPresent(events -> events.onUp(endpoint)));
+    onLoop(() -> client.ifPresent(events -> events.onUp(endpoint)));
   }
 
   @Override
   public void send(int endpoint, ClientMessage.Request request) {
-    loop.accept(() -> node.accept(request));
+    onLoop(() -> node.accept(request));
+  }
+
+  private void onLoop(Runnable task) {
+    try {
+      loop.accept(task);
+    } catch (RejectedExecutionException stopped) {
+      // Work for a client's request can outlive the node. It then times out, as on a network.
+    }
   }
 
   @Override
