@@ -1,7 +1,7 @@
 package meridian.runtime;
 
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import meridian.storage.LogStore;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
@@ -23,7 +23,10 @@ final class StateFlushThread {
   private final Meters meters;
   private final long retryMillis;
   private final Thread thread;
-  private final LinkedBlockingQueue<StateFlush> queue = new LinkedBlockingQueue<>();
+
+  /// An empty element wakes the thread to stop it. An interrupt would close the store's files.
+  private final LinkedBlockingQueue<Optional<StateFlush>> queue = new LinkedBlockingQueue<>();
+
   private volatile boolean stopped;
 
   StateFlushThread(
@@ -40,12 +43,13 @@ final class StateFlushThread {
   }
 
   void add(StateFlush flush) {
-    queue.add(flush);
+    queue.add(Optional.of(flush));
   }
 
   /// Stops after the current flush.
   void stop() {
     stopped = true;
+    queue.add(Optional.empty());
   }
 
   int queued() {
@@ -59,20 +63,20 @@ final class StateFlushThread {
   private void run() {
     try {
       boolean full = false;
-      StateFlush flush = null;
+      Optional<StateFlush> flush = Optional.empty();
 
       while (!stopped) {
-        if (flush == null) {
-          flush = queue.poll(retryMillis, TimeUnit.MILLISECONDS);
+        if (flush.isEmpty()) {
+          flush = queue.take();
           continue;
         }
         try {
           long startNanos = System.nanoTime();
-          store.flush(flush);
+          store.flush(flush.get());
           meters.flushes().record((System.nanoTime() - startNanos) / 1_000);
           meters.add(Meter.FLUSHES, 1);
-          listener.flushed(flush);
-          flush = null;
+          listener.flushed(flush.get());
+          flush = Optional.empty();
           full = report(full, false);
         } catch (LogStore.NoSpace noSpace) {
           full = report(full, true);
