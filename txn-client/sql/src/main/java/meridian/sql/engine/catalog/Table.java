@@ -44,8 +44,8 @@ public interface Table {
     return OptionalLong.empty();
   }
 
-  /// Returns the positions of the primary key's columns. A key that was added to a table with rows
-  /// need not be the one by which they are stored.
+  /// Returns the positions of the primary key's columns. The rows need not be stored by a key that
+  /// was added to them.
   default List<Integer> primaryKey() {
     return indexes().getFirst().columns();
   }

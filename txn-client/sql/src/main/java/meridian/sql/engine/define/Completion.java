@@ -172,7 +172,7 @@ record Completion(Draft draft) {
     var numbers = new HashMap<Long, Long>();
     draft.copies.forEach(
         (from, values) -> {
-          draft.edit(from, Completion::afresh);
+          draft.edit(from, table -> afresh(table, !values.isEmpty()));
           long to = Renumbering.apply(draft, from);
           numbers.put(from, to);
           draft.work.add(new RowWork.Copy(from, to, withAddedValues(from, to, values)));
@@ -250,9 +250,13 @@ record Completion(Draft draft) {
   }
 
   /// Returns the definition for a new copy of the rows, which are stored by their primary key.
-  static TableDefinition afresh(TableDefinition table) {
+  ///
+  /// @param changesValues whether PostgreSQL rewrites the table too. Only then does it build the
+  ///   invalid indexes, which the rows may contradict.
+  static TableDefinition afresh(TableDefinition table, boolean changesValues) {
     TableDefinition filled =
-        Guards.without(table, Guards.names(table).toList()).mapIndexes(IndexDefinition::filled);
+        Guards.without(table, Guards.names(table).toList())
+            .mapIndexes(index -> index.isAbandoned() && !changesValues ? index : index.filled());
     return filled
         .immediatePrimaryKey()
         .flatMap(key -> filled.index(key.index()))

@@ -204,10 +204,12 @@ record Constraints(Draft draft) {
             Optional.empty(),
             IndexDeclaration.NONE.including(included)),
         key.options().tablespace());
-    attach(table.number(), new Unique(stored(name), places, number, key.isPrimary(), timing));
+    attach(
+        table.number(), new Unique(stored(name), places, number, key.isPrimary(), timing), false);
   }
 
-  private void attach(long table, Unique key) {
+  /// @param hasIndex whether the statement names an existing index, to spare a large table the work
+  private void attach(long table, Unique key, boolean hasIndex) {
     draft.edit(
         table,
         old ->
@@ -217,14 +219,15 @@ record Constraints(Draft draft) {
                         key.isPrimary() && key.places().contains(column.place())
                             ? column.nullable(false)
                             : column));
-    // While a table is empty, storing its rows by the new key costs nothing.
+    // The copy stores the rows by the new key. Without one, the key has an index like any other.
     if (key.isPrimary()
         && !key.timing().isDeferrable()
         && draft
             .before
             .stored()
             .table(table)
-            .filter(old -> !draft.sizes.exceeds(old, 0))
+            .filter(
+                old -> (!hasIndex && draft.sizes.canCopyAnyTable()) || !draft.sizes.isLarge(old))
             .isPresent()) {
       var _ = draft.copy(table);
     }
@@ -283,7 +286,9 @@ record Constraints(Draft draft) {
             .keepConstraints(
                 one -> !(one instanceof Unique implied && implied.index() == index.number())));
     attach(
-        table.number(), new Unique(stored(name), index.places(), index.number(), key.isPrimary()));
+        table.number(),
+        new Unique(stored(name), index.places(), index.number(), key.isPrimary()),
+        true);
     draft.set(DistinctNames.relinked(draft.stored()));
   }
 

@@ -57,7 +57,7 @@ record Placements(Draft draft) {
     }
     draft.placingColumn = Optional.of(column);
     TableDefinition placed =
-        Completion.afresh(table).placed(new Tablespaces(draft.stored()).byColumn());
+        Completion.afresh(table, false).placed(new Tablespaces(draft.stored()).byColumn());
     draft.put(placed);
     checkTable(placed);
     placed.indexes().forEach(index -> checkIndex(placed, index, Optional.empty()));

@@ -3,11 +3,13 @@ package meridian.sql.engine.define;
 import static java.util.Objects.requireNonNull;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Partitioning;
@@ -158,9 +160,24 @@ record RowWorker(Definer.Step step) {
                 })
             .toList();
     Backfill target = rowsOf(copy.table());
+    // Unless it rewrites the rows, PostgreSQL builds the indexes before it checks anything else.
+    var violations = new ArrayList<SqlError>(1);
+    Consumer<SqlError> onViolation =
+        violation -> {
+          if (!copy.values().isEmpty()) {
+            throw violation;
+          }
+          if (violations.isEmpty()) {
+            violations.add(violation);
+          }
+        };
     original.forEachPage(
         Batches.SIZE,
-        page -> target.insert(page.stream().map(row -> converted(row, values)).toList()));
+        page ->
+            target.insert(page.stream().map(row -> converted(row, values)).toList(), onViolation));
+    if (!violations.isEmpty()) {
+      throw violations.getFirst();
+    }
   }
 
   private @Nullable Object[] converted(StoredRow row, List<RowExpression> values) {

@@ -51,9 +51,20 @@ public record SchemaChange(
   public interface Sizes {
     boolean exceeds(TableDefinition table, int rows);
 
+    /// Whether a table has more rows than an ordinary transaction should process.
+    default boolean isLarge(TableDefinition table) {
+      return exceeds(table, 5_000);
+    }
+
+    /// Whether a transaction can have any size, which it cannot in a federation or during an
+    /// upgrade.
+    default boolean canCopyAnyTable() {
+      return true;
+    }
+
     /// Whether a table is emptied by giving it a new number, under which the store has no keys.
     default boolean isTooLargeToClear(TableDefinition table) {
-      return exceeds(table, 5_000);
+      return isLarge(table);
     }
 
     /// Whether TRUNCATE may give objects new numbers, which needs the right to change definitions.

@@ -21,8 +21,14 @@ record TableSizes(Definer definer, Definer.Step step, int rowsMax, boolean mayRe
   /// than DELETE: it would learn of a missing right only at its commit.
   private static final int CLEARED_STEPS = 10;
 
-  boolean isLarge(TableDefinition table) {
+  @Override
+  public boolean isLarge(TableDefinition table) {
     return exceeds(table, rowsMax);
+  }
+
+  @Override
+  public boolean canCopyAnyTable() {
+    return step.transaction().growth().isPossible();
   }
 
   @Override

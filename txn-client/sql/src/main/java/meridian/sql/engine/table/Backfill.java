@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import meridian.model.Key;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a schema change read and complete the stored rows of a table, without firing its triggers.
@@ -62,12 +63,34 @@ public final class Backfill {
   /// Adds rows, as when a table is copied. It computes their generated columns and checks them,
   /// except against foreign keys.
   public void insert(List<@Nullable Object[]> rows) {
+    insert(
+        rows,
+        violation -> {
+          throw violation;
+        });
+  }
+
+  /// Like [#insert(List)], but it goes on to look for duplicates after a row has failed its checks.
+  ///
+  /// @param onViolation receives each such failure. The caller must undo the rows afterwards.
+  public void insert(List<@Nullable Object[]> rows, Consumer<SqlError> onViolation) {
     writer()
         .readAhead(
             rows.stream().map(row -> new RowWriter.Proposal(Optional.empty(), row)).toList(),
             RowWriter.Expectation.FREE_RANGES,
             List.of());
-    rows.forEach(row -> writer().insert(writer().completeStored(row)));
+    for (@Nullable Object[] row : rows) {
+      @Nullable Object[] complete = row;
+      try {
+        complete = writer().completeStored(row);
+      } catch (SqlError violation) {
+        onViolation.accept(violation);
+        if (table.rows.positions().stream().anyMatch(position -> row[position] == null)) {
+          continue; // A NULL is no duplicate of another.
+        }
+      }
+      writer().insert(complete);
+    }
   }
 
   public void delete(StoredRow row) {

@@ -163,15 +163,24 @@ class SchemaChangeTest {
     assertEquals("", work("ALTER TABLE t ALTER s TYPE text, ALTER a TYPE bigint, DROP b"));
     assertEquals("Copy", work("ALTER TABLE t ADD r float8 DEFAULT random()"));
     assertEquals("Copy", work("ALTER TABLE t ALTER a TYPE numeric"));
-    assertEquals("Build CheckRows", work("ALTER TABLE t ADD PRIMARY KEY (id)"));
+    assertEquals("Copy", work("ALTER TABLE t ADD PRIMARY KEY (id)"));
     assertEquals("CheckParents", work("ALTER TABLE t ADD FOREIGN KEY (id) REFERENCES p"));
-    assertEquals("Build", work("ALTER TABLE t DROP CONSTRAINT t_pkey"));
+    assertEquals("Copy", work("ALTER TABLE t DROP CONSTRAINT t_pkey"));
     assertEquals("Copy", work("ALTER TABLE p DROP CONSTRAINT p_pkey CASCADE"));
     assertEquals("Clear", work("TRUNCATE t"));
     rows = 10_000;
     long number = named("t").number();
     assertEquals("", work("TRUNCATE t"));
     assertTrue(catalog.stored().get(number) instanceof Definition.Dropped);
+  }
+
+  @Test
+  void aLargeTableIsCopiedForItsPrimaryKeyUnlessThatUsesAnIndex() {
+    String add = "CREATE UNIQUE INDEX k ON t (id); ALTER TABLE t ADD PRIMARY KEY USING INDEX k";
+    assertEquals("Copy", work("CREATE TABLE t (id int); " + add));
+    rows = 10_000;
+    assertEquals("CheckRows", work("DROP TABLE t; CREATE TABLE t (id int); " + add));
+    assertEquals("Copy", work("ALTER TABLE t DROP CONSTRAINT k, ADD PRIMARY KEY (id)"));
   }
 
   @Test
