@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /// @param method empty for `btree`
 /// @param classes for each key, what follows it: a COLLATE clause, an operator class and an order
 ///   such as `DESC`, each of which is optional; may be empty
-/// @param included the places of the columns after INCLUDE. Every lookup reads the row anyway.
+/// @param included the places of the columns after INCLUDE. The entries do not hold them.
 public record IndexDeclaration(
     String method, List<String> classes, List<Integer> included, Status status) {
   /// What has happened to an index. The names are stored.

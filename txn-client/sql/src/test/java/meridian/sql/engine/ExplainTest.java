@@ -58,16 +58,16 @@ class ExplainTest {
         Aggregate (actual rows=1 loops=1)
           ->  Lookup Join (actual rows=2 loops=1)
                 Join Filter: (street.name <> 's3')
-                ->  Index Scan using by_name on city (actual rows=1 loops=1)
+                ->  Index Only Scan using by_name on city (actual rows=1 loops=1)
                       Index Cond: (city.name = 'c3')
                       Filter: (city.name = 'c3')
-                      Used: requests=2 keys=2
+                      Used: requests=1 keys=1
                 ->  Index Scan using by_city on street (actual rows=3 loops=1)
                       Index Cond: (street.city = city.id)
                       Used: requests=2 keys=6
         """,
         plan.substring(0, plan.indexOf("--")));
-    assertTrue(plan.contains("-- 1 run(s), 4 request(s) for 8 keys, 1 attempt(s)"), plan);
+    assertTrue(plan.contains("-- 1 run(s), 3 request(s) for 7 keys, 1 attempt(s)"), plan);
     assertTrue(plan.endsWith("-- wide-area round trips: 0"), plan);
   }
 
@@ -148,7 +148,7 @@ class ExplainTest {
             "select sum(n) from city c, lateral (select count(*) n from street where city = c.id) s",
             "select sum(n) from city c join (select city, count(*) n from street group by city) s on s.city = c.id where c.id between 1 and 10")) {
       assertEquals("27", client.rows(query));
-      assertEquals(3, client.cost().rounds(), plan("", query));
+      assertEquals(2, client.cost().rounds(), plan("", query));
       assertTrue(plan("", query).contains("Batch Key: city.id"), plan("", query));
     }
   }

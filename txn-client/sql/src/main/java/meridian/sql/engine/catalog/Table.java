@@ -39,6 +39,11 @@ public interface Table {
   Batches read(
       Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context);
 
+  /// Whether [#read] takes some columns from the entries of a secondary index, without the rows.
+  default boolean isCoveredBy(Index index, List<Integer> columns) {
+    return false;
+  }
+
   /// Returns the number of rows that [#read] would return, if the table can find it more cheaply.
   default OptionalLong count(Index index, List<Range> ranges, Context context) {
     return OptionalLong.empty();

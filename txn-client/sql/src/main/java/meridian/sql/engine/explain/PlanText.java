@@ -182,7 +182,9 @@ public final class PlanText {
         " on " + table + (terms.label(scan).equals(table) ? "" : " " + terms.label(scan));
     return access.equals(Access.all(scan.table().indexes().getFirst()))
         ? "Seq Scan" + source
-        : "Index Scan"
+        : (scan.table().isCoveredBy(access.index(), scan.positions())
+                ? "Index Only Scan"
+                : "Index Scan")
             + (access.isReversed() ? " Backward" : "")
             + " using "
             + quoteIdent(indexName(scan))

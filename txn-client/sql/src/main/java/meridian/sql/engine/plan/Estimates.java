@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.DoubleStream;
 import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.JoinMethod;
 import meridian.sql.engine.tree.Relation;
@@ -31,7 +32,7 @@ public final class Estimates {
   /// The size of an array or a function's result about which nothing is known.
   static final double UNKNOWN_SET = 10;
 
-  /// How much more a row costs if it is found through a secondary index.
+  /// How much more a row costs if it is fetched for an entry of a secondary index.
   private static final double INDIRECTION = 2;
 
   private Estimates() {}
@@ -176,8 +177,11 @@ public final class Estimates {
   }
 
   static double cost(Scan scan) {
-    return read(scan)
-        * (scan.access().index().equals(scan.table().indexes().getFirst()) ? 1 : INDIRECTION);
+    Table.Index index = scan.access().index();
+    boolean isDirect =
+        index.equals(scan.table().indexes().getFirst())
+            || scan.table().isCoveredBy(index, scan.positions());
+    return read(scan) * (isDirect ? 1 : INDIRECTION);
   }
 
   /// The cost of all scans in a plan.

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDeclaration;
@@ -302,10 +303,13 @@ public final class KeyValueTable implements ChangeableTable {
         path.index().isInverted()
             ? new GinIndex(this, path.index(), rules().newFrame(context)).open(reader, path, ranges)
             : reader.open(path, ranges, isReversed);
-    RowFormat.Decoder decoder = format.new Decoder(columns);
+    Optional<EntryDecoder> covering = entryDecoder(index, columns);
+    covering.ifPresent(_ -> cursor.skipRows());
+    BiFunction<Value, Value, @Nullable Object[]> decoder =
+        covering.isPresent() ? covering.get()::decode : format.new Decoder(columns)::decode;
     long[] seen = {0};
     return max -> {
-      List<@Nullable Object[]> batch = cursor.next(max, decoder::decode);
+      List<@Nullable Object[]> batch = cursor.next(max, decoder);
       storage.countScanned(batch.size());
       seen[0] += batch.size();
       boolean isAll = batch.isEmpty() && !index.isPartial() && ranges.equals(List.of(Range.ALL));
@@ -314,6 +318,23 @@ public final class KeyValueTable implements ChangeableTable {
       }
       return batch;
     };
+  }
+
+  @Override
+  public boolean isCoveredBy(Index index, List<Integer> columns) {
+    return entryDecoder(index, columns).isPresent();
+  }
+
+  private Optional<EntryDecoder> entryDecoder(Index index, List<Integer> columns) {
+    Path path = path(index);
+    if (path.index().isRows() || path.index().isInverted()) {
+      return Optional.empty();
+    }
+    List<Integer> keys = path.selectsHome() ? path.index().positions() : index.columns();
+    return EntryDecoder.of(
+        new EntryDecoder.Tuple(keys, path.fields()),
+        new EntryDecoder.Tuple(rows.positions(), fields(rows.positions())),
+        columns);
   }
 
   @Override

@@ -22,6 +22,7 @@ final class RowCursor {
   private final ArrayDeque<Encoded> page = new ArrayDeque<>();
 
   private @Nullable BiPredicate<Key, StoredRow> keeps;
+  private boolean skipsRows;
 
   RowCursor(TableReader reader, StoredIndex index, EntryCursor entries) {
     this.reader = reader;
@@ -33,6 +34,11 @@ final class RowCursor {
   RowCursor keeping(BiPredicate<Key, StoredRow> test) {
     keeps = test;
     return this;
+  }
+
+  /// Makes it give the key of each entry in place of the row's bytes, for an [EntryDecoder].
+  void skipRows() {
+    skipsRows = true;
   }
 
   /// Decodes from one to `max` rows, or none after the last one.
@@ -60,7 +66,12 @@ final class RowCursor {
   private boolean readPage(int wanted) {
     List<Entry> found = entries.next(wanted);
     if (index.isRows()) {
-      found.forEach(row -> add(row.key(), reader.suffixOf(row.key()), row.value()));
+      found.forEach(row -> add(row.key(), reader.suffixOf(index, row.key()), row.value()));
+    } else if (skipsRows) {
+      for (Entry entry : found) {
+        reader.useValuesOf(entry.value());
+        page.add(new Encoded(entry.value(), reader.suffixOf(index, entry.key())));
+      }
     } else {
       List<Value> suffixes = found.stream().map(Entry::value).toList();
       List<Optional<Value>> rows = reader.rows(suffixes);

@@ -66,8 +66,7 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
   /// @param last the suffix of that row; empty for none
   RowCursor openAfter(Optional<Value> last, List<Table.Range> ranges) {
     Optional<Key> start = last.map(suffix -> SqlKeyLayout.unplaced(table.rowKey(suffix)).next());
-    last.filter(_ -> table.homes.isPresent())
-        .ifPresent(suffix -> storage.useValuesOf(SqlKeyLayout.tablespaceOf(table.rowKey(suffix))));
+    last.ifPresent(this::useValuesOf);
     List<List<KeyRange>> streams =
         streams(table.path(table.indexes().getFirst()), ranges, false).stream()
             .map(stream -> stream.stream().map(range -> from(start, range)).toList())
@@ -160,20 +159,26 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
   List<Optional<Value>> rows(List<Value> suffixes) {
     var keys = new ArrayList<Key>(suffixes.size());
     for (Value suffix : suffixes) {
-      Key key = table.rowKey(suffix);
-      table.homes.ifPresent(_ -> storage.useValuesOf(SqlKeyLayout.tablespaceOf(key)));
-      keys.add(nearest(KeyRange.point(key)).start());
+      useValuesOf(suffix);
+      keys.add(nearest(KeyRange.point(table.rowKey(suffix))).start());
     }
     return storage.getAll(keys);
   }
 
-  /// Returns the part of a row's key after the prefix of its table, in whichever tablespace.
-  Value suffixOf(Key rowKey) {
-    Key prefix = table.rows.prefix();
+  /// Notes that the statement has values of a row, which may have to stay in its tablespace.
+  void useValuesOf(Value suffix) {
+    if (table.homes.isPresent()) {
+      storage.useValuesOf(SqlKeyLayout.tablespaceOf(table.rowKey(suffix)));
+    }
+  }
+
+  /// Returns the part of a key after the prefix of its index, in whichever tablespace.
+  Value suffixOf(StoredIndex index, Key key) {
+    Key prefix = index.prefix();
     int start =
-        rowKey.startsWith(prefix)
+        key.startsWith(prefix)
             ? prefix.size()
-            : SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(rowKey), prefix).size();
-    return Value.wrap(Arrays.copyOfRange(rowKey.unsafeBytes(), start, rowKey.size()));
+            : SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(key), prefix).size();
+    return Value.wrap(Arrays.copyOfRange(key.unsafeBytes(), start, key.size()));
   }
 }

@@ -55,4 +55,9 @@ public final class DateType extends Type<Date> {
     long days = in.integer() - Date.UNIX_DAYS;
     return days == (int) days ? new Date((int) days) : Date.ofDays(days);
   }
+
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
 }

@@ -37,4 +37,9 @@ abstract class FractionalType<T extends Comparable<T>> extends Type<T> {
   public final int compare(T left, T right) {
     return left.compareTo(right);
   }
+
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
 }

@@ -50,4 +50,9 @@ public final class BooleanType extends Type<Boolean> {
   public Boolean load(TupleReader in, int modifier) {
     return in.bool();
   }
+
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
 }

@@ -58,4 +58,9 @@ public final class ByteaType extends Type<byte[]> {
   public byte[] load(TupleReader in, int modifier) {
     return in.bytes();
   }
+
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
 }

@@ -150,4 +150,14 @@ public final class DomainType<T> extends Type<T> {
   public void storeKey(TupleWriter out, T value, int ignored) {
     base().storeKey(out, value, modifier);
   }
+
+  @Override
+  public T loadKey(TupleReader in, int ignored) {
+    return base().loadKey(in, modifier);
+  }
+
+  @Override
+  public boolean hasExactKeys(int ignored) {
+    return base().hasExactKeys(modifier);
+  }
 }

@@ -88,4 +88,9 @@ public final class EnumType extends Type<String> {
   public String load(TupleReader in, int modifier) {
     return in.text();
   }
+
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
 }

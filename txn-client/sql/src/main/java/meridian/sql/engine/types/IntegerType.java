@@ -116,4 +116,9 @@ public final class IntegerType<T extends Number> extends Type<T> {
   public T load(TupleReader in, int modifier) {
     return narrow.apply(in.integer());
   }
+
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
 }

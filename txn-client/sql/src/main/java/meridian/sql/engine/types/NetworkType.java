@@ -156,4 +156,9 @@ public final class NetworkType extends Type<NetworkAddress> {
   public NetworkAddress load(TupleReader in, int modifier) {
     return read(in.text());
   }
+
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
 }

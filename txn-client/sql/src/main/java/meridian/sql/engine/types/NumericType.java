@@ -275,6 +275,11 @@ public final class NumericType extends Type<Number> {
   }
 
   @Override
+  public boolean hasExactKeys(int modifier) {
+    return modifier != NO_MODIFIER;
+  }
+
+  @Override
   public Number loadKey(TupleReader in, int modifier) {
     if (modifier != NO_MODIFIER) {
       return load(in, modifier);

@@ -112,6 +112,11 @@ public class TextType extends Type<String> {
     return in.text();
   }
 
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
+
   /// `character varying(n)`.
   private static class Varying extends TextType {
     private static final int DECLARED_MAX = 10_485_760;
@@ -196,6 +201,11 @@ public class TextType extends Type<String> {
     @Override
     public void storeKey(TupleWriter out, String value, int modifier) {
       out.text(unpadded(value));
+    }
+
+    @Override
+    public boolean hasExactKeys(int modifier) {
+      return modifier != NO_MODIFIER;
     }
   }
 

@@ -117,10 +117,16 @@ public abstract class Type<T> implements Comparator<T> {
     store(out, value, modifier);
   }
 
-  /// Reads what [#storeKey] wrote, to show it to people. Where a key has lost a part of the value,
-  /// as for `interval`, it can fail or return another one.
+  /// Reads what [#storeKey] wrote. Unless the type [has exact keys][#hasExactKeys], it can fail or
+  /// return another value.
   public T loadKey(TupleReader in, int modifier) {
     return load(in, modifier);
+  }
+
+  /// Whether a key keeps all of its value. It cannot if equal values can differ, as `1.0` and
+  /// `1.00` do.
+  public boolean hasExactKeys(int modifier) {
+    return false;
   }
 
   /// Whether keys sort like their values, so that an index serves more than equality.

@@ -68,4 +68,9 @@ public final class UuidType extends Type<UUID> {
   public UUID load(TupleReader in, int modifier) {
     return in.uuid();
   }
+
+  @Override
+  public boolean hasExactKeys(int modifier) {
+    return true;
+  }
 }
