@@ -198,6 +198,31 @@ class PlacedRowsTest {
   }
 
   @Test
+  void aLimitWithoutAnOrderAsksOtherRegionsOnlyIfTheHomeHasTooFewRows() throws SQLException {
+    each(c, "insert into t values ('eu', 20, 'only in eu', 20)");
+    for (String query :
+        List.of(
+            "select email from t where n = 1 limit 1",
+            "select id from t where n = 1 limit 2 offset 1",
+            "select email from t where id = 9 limit 1",
+            "select email from t where home in ('eu', 'us') and n = 2 limit 1",
+            "select email from t where n = 1 limit 1 for update")) {
+      assertEquals(Set.of("us"), store.read(c, query), query);
+    }
+    assertEquals("only in eu", rows(c, "select email from t where n = 20 limit 1"));
+    assertEquals(
+        rows(c, "select home, id from t where n = 1 order by home, id"),
+        rows(c, "select * from (select home, id from t where n = 1 limit 99) s order by home, id"));
+    for (String sorted :
+        List.of(
+            "select home from t where n = 1 order by home, id limit 1",
+            "select * from (select home from t order by home, id) s limit 1",
+            "select min(home) from t limit 1")) {
+      assertEquals("eu", rows(c, sorted), sorted);
+    }
+  }
+
+  @Test
   void valuesLeaveTheirTablespaceOnlyInAGlobalIndex() throws SQLException {
     for (String change :
         List.of(
@@ -246,6 +271,7 @@ class PlacedRowsTest {
           List.of(
               "select id from t where email = 'of eu 1'",
               "select id from t where email <= 'of eu 5' order by email desc limit 2",
+              "select id from t where email = 'of eu 1' limit 1",
               "select * from whole join t using (email)",
               "select * from whole left join shared using (email)",
               "select * from t left join shared using (email) where home = 'eu'",

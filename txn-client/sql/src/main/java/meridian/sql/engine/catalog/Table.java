@@ -39,6 +39,12 @@ public interface Table {
   Batches read(
       Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context);
 
+  /// Like [#read], in any order. The rows of other regions are fetched only after the nearest.
+  default Batches readHomeFirst(
+      Index index, List<Range> ranges, List<Integer> columns, Context context) {
+    return read(index, ranges, false, columns, context);
+  }
+
   /// Whether [#read] takes some columns from the entries of a secondary index, without the rows.
   default boolean isCoveredBy(Index index, List<Integer> columns) {
     return false;

@@ -62,9 +62,12 @@ final class ScanOperator implements Operator {
     if (ranges.isEmpty()) {
       return _ -> List.of();
     }
+    Table table = scan.table();
     return Streaming.checked(
-        scan.table()
-            .read(access.index(), ranges, access.isReversed(), scan.positions(), frame.context()),
+        access.isHomeFirst()
+            ? table.readHomeFirst(access.index(), ranges, scan.positions(), frame.context())
+            : table.read(
+                access.index(), ranges, access.isReversed(), scan.positions(), frame.context()),
         frame);
   }
 

@@ -180,7 +180,7 @@ public final class PlanText {
     String table = quoteIdent(scan.table().rowType().name());
     String source =
         " on " + table + (terms.label(scan).equals(table) ? "" : " " + terms.label(scan));
-    return access.equals(Access.all(scan.table().indexes().getFirst()))
+    return isSequential(scan)
         ? "Seq Scan" + source
         : (scan.table().isCoveredBy(access.index(), scan.positions())
                 ? "Index Only Scan"
@@ -189,6 +189,11 @@ public final class PlanText {
             + " using "
             + quoteIdent(indexName(scan))
             + source;
+  }
+
+  private static boolean isSequential(Relation.Scan scan) {
+    Access all = Access.all(scan.table().indexes().getFirst());
+    return scan.access().equals(all) || scan.access().equals(all.homeFirst());
   }
 
   private static String indexName(Relation.Scan scan) {
@@ -214,8 +219,14 @@ public final class PlanText {
   private List<String> details(Relation operator) {
     var details = new ArrayList<String>();
     switch (operator) {
-      case Relation.Scan scan when !scan.access().isWhole() ->
+      case Relation.Scan scan -> {
+        if (!scan.access().isWhole()) {
           details.add("Index Cond: " + searches(scan));
+        }
+        if (scan.access().isHomeFirst()) {
+          details.add("Tablespaces: home first");
+        }
+      }
       case Relation.Values(_, var rows) when rows.isEmpty() ->
           details.add("One-Time Filter: false");
       case Relation.Expand expand -> details.add("Function Call: " + values(expand.calls()));

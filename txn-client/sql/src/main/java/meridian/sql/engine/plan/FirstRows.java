@@ -26,7 +26,8 @@ record FirstRows(double wanted) {
         input ->
             new FirstRows(wanted)
                 .sorted(input)
-                .orElseGet(() -> Ordering.first(Pushdown.alone(input), wanted)));
+                .orElseGet(
+                    () -> HomeFirst.plan(input, Ordering.first(Pushdown.alone(input), wanted))));
   }
 
   private static double count(Scalar value) {

@@ -185,7 +185,8 @@ record Ordering(OptionalDouble wanted) {
       served++;
     }
     var directed =
-        new Access(access.index(), access.searches(), isReversed.orElse(false), hasNullsHighest);
+        new Access(
+            access.index(), access.searches(), isReversed.orElse(false), hasNullsHighest, false);
     boolean isUseful = isReversed.isPresent() || (served > 0 && served == order.size());
     return isUseful
         ? Optional.of(new Sorted(Indexes.with(scan, directed), served))

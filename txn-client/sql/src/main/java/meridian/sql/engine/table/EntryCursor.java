@@ -44,16 +44,27 @@ final class EntryCursor {
   private final Storage storage;
   private final boolean isReversed;
   private final List<ArrayDeque<Part>> streams = new ArrayList<>();
+  private List<List<KeyRange>> following = List.of();
   private long returned;
 
   /// @param streams for each tablespace, disjoint ranges in the order of the result
   EntryCursor(Storage storage, List<List<KeyRange>> streams, boolean isReversed) {
     this.storage = storage;
     this.isReversed = isReversed;
-    for (List<KeyRange> ranges : streams) {
+    add(streams);
+  }
+
+  /// Gives it further streams, of which it reads nothing until it has returned all earlier entries.
+  EntryCursor followedBy(List<List<KeyRange>> others) {
+    following = others;
+    return this;
+  }
+
+  private void add(List<List<KeyRange>> added) {
+    for (List<KeyRange> ranges : added) {
       var parts = new ArrayDeque<Part>();
       ranges.forEach(range -> parts.add(new Part(range)));
-      this.streams.add(parts);
+      streams.add(parts);
     }
   }
 
@@ -69,6 +80,11 @@ final class EntryCursor {
       } else {
         break;
       }
+    }
+    if (found.isEmpty() && !following.isEmpty()) {
+      add(following);
+      following = List.of();
+      return next(wanted);
     }
     returned += found.size();
     return found;

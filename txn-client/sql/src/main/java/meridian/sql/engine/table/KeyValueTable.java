@@ -284,6 +284,23 @@ public final class KeyValueTable implements ChangeableTable {
   @Override
   public Batches read(
       Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context) {
+    return read(
+        index, ranges, columns, context, (reader, path) -> reader.open(path, ranges, isReversed));
+  }
+
+  @Override
+  public Batches readHomeFirst(
+      Index index, List<Range> ranges, List<Integer> columns, Context context) {
+    return read(
+        index, ranges, columns, context, (reader, path) -> reader.openHomeFirst(path, ranges));
+  }
+
+  private Batches read(
+      Index index,
+      List<Range> ranges,
+      List<Integer> columns,
+      Context context,
+      BiFunction<TableReader, Path, RowCursor> open) {
     if (description.definition().contents() == TableDefinition.Contents.UNPOPULATED) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "materialized view \"%s\" has not been populated", description.name());
@@ -302,7 +319,7 @@ public final class KeyValueTable implements ChangeableTable {
     RowCursor cursor =
         path.index().isInverted()
             ? new GinIndex(this, path.index(), rules().newFrame(context)).open(reader, path, ranges)
-            : reader.open(path, ranges, isReversed);
+            : open.apply(reader, path);
     Optional<EntryDecoder> covering = entryDecoder(index, columns);
     covering.ifPresent(_ -> cursor.skipRows());
     BiFunction<Value, Value, @Nullable Object[]> decoder =

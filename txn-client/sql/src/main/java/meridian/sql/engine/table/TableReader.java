@@ -1,13 +1,17 @@
 package meridian.sql.engine.table;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -41,6 +45,23 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
         this,
         path.index(),
         new EntryCursor(storage, streams(path, ranges, isReversed), isReversed));
+  }
+
+  /// Opens the entries in the session's home, followed by those in the other tablespaces.
+  RowCursor openHomeFirst(KeyValueTable.Path path, List<Table.Range> ranges) {
+    Map<Long, List<KeyRange>> parts =
+        streams(path, ranges, false).stream()
+            .flatMap(List::stream)
+            .collect(
+                Collectors.groupingBy(
+                    range -> SqlKeyLayout.tablespaceOf(range.start()),
+                    TreeMap::new,
+                    Collectors.toList()));
+    List<KeyRange> near = requireNonNullElse(parts.remove(storage.home()), List.of());
+    return new RowCursor(
+        this,
+        path.index(),
+        new EntryCursor(storage, List.of(near), false).followedBy(List.copyOf(parts.values())));
   }
 
   /// Opens the primary copy of the rows, in the order of their keys.

@@ -12,8 +12,13 @@ import meridian.sql.engine.catalog.Table;
 /// @param searches alternatives, which may overlap
 /// @param hasNullsHighest whether NULL counts as the highest value in the column after the prefix,
 ///   although the index has it first. There is then one search, without lists or bounds.
+/// @param isHomeFirst whether it gives up the order of the index, to begin with the nearest rows
 public record Access(
-    Table.Index index, List<Search> searches, boolean isReversed, boolean hasNullsHighest) {
+    Table.Index index,
+    List<Search> searches,
+    boolean isReversed,
+    boolean hasNullsHighest,
+    boolean isHomeFirst) {
 
   /// The rows that have certain values in the first key columns.
   ///
@@ -69,7 +74,7 @@ public record Access(
   }
 
   public Access(Table.Index index, List<Search> searches) {
-    this(index, searches, false, false);
+    this(index, searches, false, false, false);
   }
 
   public static Access all(Table.Index index) {
@@ -82,7 +87,11 @@ public record Access(
   }
 
   public Access with(List<Search> others) {
-    return new Access(index, others, isReversed, hasNullsHighest);
+    return new Access(index, others, isReversed, hasNullsHighest, isHomeFirst);
+  }
+
+  public Access homeFirst() {
+    return new Access(index, searches, false, false, true);
   }
 
   Access map(UnaryOperator<Scalar> change) {
