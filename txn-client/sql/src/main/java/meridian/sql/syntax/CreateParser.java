@@ -105,7 +105,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
             : Optional.empty();
     Optional<PartitionClause.Key> key =
         hasElements && in.take("PARTITION", "BY")
-            ? Optional.of(PartitionClause.key(in, this::key))
+            ? Optional.of(PartitionClause.key(in, () -> key("btree")))
             : Optional.empty();
     List<String> columns = hasElements ? List.of() : in.names();
     List<PlacementClause> placement = placement(elements, key.isPresent());
@@ -195,7 +195,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     boolean isOnly = in.is("ONLY");
     List<String> table = common.table();
     String method = in.after("USING", in::name).orElse("btree");
-    List<Statement.Term> keys = in.enclosed(() -> in.list(this::key));
+    List<Statement.Term> keys = in.enclosed(() -> in.list(() -> key(method)));
     ElementParser clauses = common.elements();
     List<String> included = clauses.included();
     boolean areNullsEqual = clauses.areNullsEqual();
@@ -220,7 +220,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
   }
 
   /// Only a column and a call need no parentheses.
-  private Statement.Term key() {
+  private Statement.Term key(String method) {
     int start = in.index();
     boolean isEnclosed = in.is("(");
     Expr value =
@@ -253,6 +253,10 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
             .map(name -> "COLLATE " + Identifiers.quoteIdent(name) + " ")
             .orElse("");
     String operatorClass = new IndexParser(in, queries.expressions()).operatorClass();
+    if (!method.equals("btree") && in.peek().isAny(Set.of("ASC", "DESC", "NULLS"))) {
+      throw SqlError.unsupported("an order in an index of the method " + method, "leave it out")
+          .at(in.offset());
+    }
     boolean isDescending = in.takeAny("ASC", "DESC").equals("DESC");
     String unusual = isDescending ? "NULLS LAST" : "NULLS FIRST";
     String order =

@@ -71,6 +71,38 @@ class DefinitionJudgeTest {
   }
 
   @Test
+  void anIndexNeedsAnOperatorClassOfItsMethod() {
+    reset();
+    String types =
+        "int2,int4,int8,float8,numeric,date,timetz,timestamptz,interval,text,varchar,char(2),citext,bytea,uuid,inet,cidr,bool,mood,pair,json,jsonb,int[],json[]";
+    for (String extension : List.of("pgcrypto", "btree_gin", "btree_gist")) {
+      var script =
+          new ArrayList<>(
+              List.of(
+                  "CREATE EXTENSION citext",
+                  "CREATE EXTENSION " + extension,
+                  "CREATE TYPE mood AS ENUM ('ok')",
+                  "CREATE TYPE pair AS (a int)"));
+      for (String type : types.split(",", -1)) {
+        script.add("CREATE TABLE t (k %s)".formatted(type));
+        for (String method :
+            extension.equals("pgcrypto")
+                ? List.of("btree", "hash", "brin", "gin", "gist")
+                : List.of(extension.substring("btree_".length()))) {
+          for (String name :
+              "|int4_ops|varchar_ops|bpchar_ops|text_pattern_ops|array_ops|jsonb_path_ops"
+                  .split("\\|", -1)) {
+            script.add("CREATE INDEX ON t USING %s (k %s)".formatted(method, name));
+          }
+        }
+        script.addAll(List.of("BEGIN", "DROP EXTENSION " + extension, "ROLLBACK", "DROP TABLE t"));
+      }
+      judge(script, List.of());
+    }
+    report();
+  }
+
+  @Test
   void generatedScriptsGiveTheAnswersOfPostgres() {
     reset();
     for (int i = 0; i < SCRIPTS; i++) {

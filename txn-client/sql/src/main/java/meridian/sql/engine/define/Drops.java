@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
@@ -98,7 +99,11 @@ record Drops(Draft draft) {
       }
       next =
           added.stream()
-              .flatMap(part -> dependencies.users(part).stream())
+              .flatMap(
+                  part ->
+                      Stream.concat(
+                          dependencies.users(part).stream(),
+                          new OperatorClasses(draft).users(part).stream()))
               .distinct()
               .filter(
                   user -> !doomed.contains(user) && !doomed.contains(new Part.Whole(user.owner())))

@@ -26,7 +26,6 @@ import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription;
-import meridian.sql.engine.types.CitextType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
@@ -34,6 +33,7 @@ import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.TableElement;
 
 /// Creates indexes: those that users ask for, and those that foreign keys need.
@@ -68,10 +68,17 @@ record Indexes(Draft draft) {
             .map(key -> draft.normalizer().expression(key.source(), row, Optional.empty()))
             .toList();
     boolean hasEntries = checkMethod(statement);
-    check(
-        keys.stream().map(Normalizer.Expression::value).toList(),
-        predicate.map(Normalizer.Expression::value),
-        hasEntries);
+    List<Scalar> values = keys.stream().map(Normalizer.Expression::value).toList();
+    requireImmutable(values, predicate.map(Normalizer.Expression::value));
+    new OperatorClasses(draft)
+        .check(
+            new IndexDeclaration(
+                statement.method(),
+                statement.keys().stream().map(Statement.Term::operatorClass).toList()),
+            values.stream().<Type<?>>map(Scalar::type).toList());
+    if (hasEntries) {
+      checkValues(values);
+    }
     List<Integer> included = Lookup.places(table, statement.options().included());
 
     QualifiedName name =
@@ -142,11 +149,6 @@ record Indexes(Draft draft) {
   /// Leaves out the collation and the operator class that a key has anyway.
   private static String withoutDefaults(String clauses, Scalar key) {
     Type<?> type = key.type();
-    if (type.base() instanceof CitextType && clauses.contains("_ops")) {
-      // It would compare the keys as texts.
-      throw SqlError.unsupported(
-          "an operator class for citext", "leave it out, or index a cast to text");
-    }
     if (clauses.startsWith("COLLATE ")) {
       Columns.requireCollatable(type);
     }
@@ -178,6 +180,7 @@ record Indexes(Draft draft) {
           : SqlState.UNDEFINED_OBJECT.error("access method \"%s\" does not exist", method);
     }
     if ((!method.equals("btree") && statement.isUnique())
+        || (!method.matches("btree|gist") && !statement.options().included().isEmpty())
         || (method.equals("hash") && statement.keys().size() > 1)) {
       throw SqlError.unsupported("this kind of " + method + " index", "use btree");
     }
@@ -191,12 +194,13 @@ record Indexes(Draft draft) {
         : IndexDefinition.Kind.UNIQUE;
   }
 
-  void check(List<Scalar> keys, Optional<Scalar> predicate, boolean hasEntries) {
+  static void requireImmutable(List<Scalar> keys, Optional<Scalar> predicate) {
     predicate.ifPresent(condition -> Columns.requireImmutable(condition, "index predicate"));
     keys.forEach(key -> Columns.requireImmutable(key, "index expression"));
-    if (hasEntries) {
-      checkKeys(keys.stream().map(key -> new Field("", key.type(), key.modifier())).toList());
-    }
+  }
+
+  void checkValues(List<Scalar> keys) {
+    checkKeys(keys.stream().map(key -> new Field("", key.type(), key.modifier())).toList());
   }
 
   void checkKeys(List<Field> keys) {

@@ -15,6 +15,7 @@ import meridian.sql.catalog.ColumnTypeChange;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.ExpiryPolicy;
+import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.bind.Binder;
@@ -273,9 +274,20 @@ record TypeChanges(Draft draft) {
   /// Checks a table's expressions, indexes and foreign keys, once its columns have their new types.
   void recheck(long number) {
     TableDefinition table = draft.table(number);
+    // An index that an earlier release should have refused must not block changes of other columns.
+    TableDefinition old = draft.before.stored().table(number).orElseThrow();
+    for (IndexDefinition index : table.indexes()) {
+      if (index.places().stream()
+          .anyMatch(place -> !table.columnAt(place).equals(old.columnAt(place)))) {
+        new OperatorClasses(draft).check(table, index);
+      }
+    }
     TableDescription.Rules rules = draft.description(number).rules().get();
     var indexes = new Indexes(draft);
-    rules.indexes().values().forEach(index -> indexes.check(index.keys(), index.predicate(), true));
+    for (TableDescription.ComputedIndex index : rules.indexes().values()) {
+      Indexes.requireImmutable(index.keys(), index.predicate());
+      indexes.checkValues(index.keys());
+    }
     table.indexes().stream()
         .filter(index -> index.computed().isEmpty())
         .forEach(
