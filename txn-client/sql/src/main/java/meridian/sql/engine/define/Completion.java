@@ -57,7 +57,12 @@ record Completion(Draft draft) {
       draft.set(draft.stored().mapTables(this::withRenamesCounted));
     }
     return new SchemaChange(
-        command, draft.stored(), List.copyOf(draft.work), List.copyOf(draft.notices), inPlace);
+        command,
+        draft.stored(),
+        List.copyOf(draft.work),
+        List.copyOf(draft.notices),
+        Map.copyOf(draft.constraintNames),
+        inPlace);
   }
 
   private TableDefinition withRenamesCounted(TableDefinition table) {

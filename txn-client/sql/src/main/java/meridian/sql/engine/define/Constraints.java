@@ -118,7 +118,9 @@ record Constraints(Draft draft) {
 
   /// The catalog makes the names of constraints distinct across all tables.
   String stored(String name) {
-    return DistinctNames.forConstraint(name, draft.stored());
+    String stored = DistinctNames.forConstraint(name, draft.stored());
+    draft.constraintNames.put(stored, Optional.empty());
+    return stored;
   }
 
   private void add(TableDefinition table, TableElement.Check check) {

@@ -56,6 +56,9 @@ final class Draft {
   /// How the columns with new types or values can get them without a copy.
   final Map<Part.Column, ColumnWork> columnWork = new LinkedHashMap<>();
 
+  /// The stored names that constraints have got, each with the constraint's earlier one.
+  final Map<String, Optional<String>> constraintNames = new TreeMap<>();
+
   /// Whether the statement changes only how expressions are written, and not what they mean.
   boolean onlyRenames;
 

@@ -168,6 +168,7 @@ record Renames(Draft draft) {
     draft.naming().requireFreeConstraint(table, to);
     new Comments(draft).rename(table, Definition.Comment.CONSTRAINT, Names.of(constraint), to);
     String stored = new Constraints(draft).stored(to);
+    draft.constraintNames.put(stored, Optional.of(constraint.name()));
     draft.put(table.mapConstraints(one -> one.equals(constraint) ? one.named(stored) : one));
     draft.set(
         draft

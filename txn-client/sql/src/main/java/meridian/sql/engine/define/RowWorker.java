@@ -51,6 +51,7 @@ record RowWorker(Definer.Step step) {
     if (!change.after().equals(before.stored())) {
       step.define(before.stored().nextVersion(change.after()));
     }
+    step.storage().deferred().followNames(change.constraintNames());
     OptionalLong filled = OptionalLong.empty();
     try {
       for (RowWork one : work) {

@@ -1,6 +1,7 @@
 package meridian.sql.engine.define;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.TableDefinition;
@@ -40,12 +41,14 @@ import meridian.sql.syntax.Statement;
 ///
 /// @param after the edited catalog, which [Catalog#nextVersion(Catalog)] makes storable
 /// @param work in the order in which it must be done
+/// @param constraintNames the stored names that constraints get, each with the earlier one if any
 /// @param inPlace present if the change can be made in stages
 public record SchemaChange(
     String command,
     Catalog after,
     List<RowWork> work,
     List<SqlError> notices,
+    Map<String, Optional<String>> constraintNames,
     Optional<InPlace> inPlace) {
   /// The facts about stored rows that choose between two ways to the same result.
   public interface Sizes {
@@ -80,6 +83,7 @@ public record SchemaChange(
         complete,
         work.stream().filter(one -> one.scanned().isEmpty()).toList(),
         notices,
+        constraintNames,
         inPlace);
   }
 

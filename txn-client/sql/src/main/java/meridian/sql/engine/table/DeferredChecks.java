@@ -6,10 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
@@ -19,23 +19,21 @@ import meridian.sql.syntax.SqlError;
 /// The checks of keys that a transaction has put off until its commit, and the modes that SET
 /// CONSTRAINTS has given them.
 public final class DeferredChecks {
-  /// A constraint of a table.
-  public record NamedKey(TableDefinition table, String name) {
-    /// A renamed table keeps its number, and a rewritten one its name.
-    private boolean matches(NamedKey other) {
-      return name.equals(other.name)
-          && (table.number() == other.table.number() || table.name().equals(other.table.name()));
+  /// A constraint. Its stored name is distinct among the stored tables, whatever they are called.
+  public record NamedKey(boolean isTemporary, String name) {
+    public NamedKey(TableDefinition table, String name) {
+      this(table.isTemporary(), name);
     }
   }
 
-  /// The effect of one SET CONSTRAINTS.
-  private record Mode(Predicate<NamedKey> selects, boolean defers) {}
+  /// Whether SET CONSTRAINTS has deferred all constraints, and which it has named since.
+  private record Modes(Optional<Boolean> all, Map<NamedKey, Boolean> named) {}
 
   /// How many checks may wait before those that already pass are dropped.
   private static final int PENDING_MIN = 10_000;
 
-  /// A change replaces the list, so that a savepoint can keep it.
-  private List<Mode> modes = List.of();
+  /// A change replaces them, so that a savepoint can keep them.
+  private Modes modes = new Modes(Optional.empty(), Map.of());
 
   /// Checking replaces the list, so that a savepoint can keep the old one.
   private List<ForeignKey.Doubt> pending = new ArrayList<>();
@@ -88,10 +86,8 @@ public final class DeferredChecks {
   private boolean defers(TableDefinition table, ConstraintDefinition key) {
     ConstraintTiming timing = key.timing();
     return timing.isDeferrable()
-        && modes.reversed().stream()
-            .filter(mode -> mode.selects().test(new NamedKey(table, key.name())))
-            .findFirst()
-            .map(Mode::defers)
+        && Optional.ofNullable(modes.named().get(new NamedKey(table, key.name())))
+            .or(modes::all)
             .orElse(timing == ConstraintTiming.DEFERRED);
   }
 
@@ -127,8 +123,33 @@ public final class DeferredChecks {
   ///
   /// @param keys empty for all constraints
   public void setMode(Set<NamedKey> keys, boolean defers) {
-    modes = new ArrayList<>(modes);
-    modes.add(new Mode(key -> keys.isEmpty() || keys.stream().anyMatch(key::matches), defers));
+    if (keys.isEmpty()) {
+      modes = new Modes(Optional.of(defers), Map.of());
+      return;
+    }
+    var named = new HashMap<>(modes.named());
+    keys.forEach(key -> named.put(key, defers));
+    modes = new Modes(modes.all(), named);
+  }
+
+  /// Lets a renamed constraint keep its mode, and a new one start without that of a namesake.
+  ///
+  /// @param names the stored names that a schema change has given out, each with the earlier name
+  ///   of its constraint
+  public void followNames(Map<String, Optional<String>> names) {
+    var named = new HashMap<>(modes.named());
+    named.keySet().removeIf(key -> names.containsKey(key.name()));
+    modes
+        .named()
+        .forEach(
+            (key, defers) ->
+                names.forEach(
+                    (name, earlier) -> {
+                      if (earlier.equals(Optional.of(key.name()))) {
+                        named.put(new NamedKey(key.isTemporary(), name), defers);
+                      }
+                    }));
+    modes = new Modes(modes.all(), named);
   }
 
   /// Checks the keys that are no longer deferred, or else all of them.
@@ -209,7 +230,7 @@ public final class DeferredChecks {
     int size = pending.size();
     List<KeyDoubt> keys = violated;
     int keyCount = violated.size();
-    List<Mode> keptModes = modes;
+    Modes keptModes = modes;
     return () -> {
       pending = list;
       pending.subList(size, pending.size()).clear();
