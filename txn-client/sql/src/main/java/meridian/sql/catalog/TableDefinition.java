@@ -35,6 +35,8 @@ public record TableDefinition(
   /// Where the rows come from. The names are stored.
   public enum Contents {
     WRITTEN,
+    /// Like [#WRITTEN], and logged all the same. Only foreign keys tell the two apart.
+    UNLOGGED,
     /// From the query of a materialized view; see [MaterializedViews].
     MATERIALIZED,
     /// A materialized view WITH NO DATA, which cannot be read.
@@ -540,6 +542,10 @@ public record TableDefinition(
         placement,
         other,
         droppedColumns);
+  }
+
+  public boolean isUnlogged() {
+    return contents == Contents.UNLOGGED;
   }
 
   public boolean isTemporary() {

@@ -37,7 +37,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
           .at(in.offset());
     }
     return switch (kind) {
-      case TABLE, MATERIALIZED_VIEW -> table(kind, isTemporary);
+      case TABLE, MATERIALIZED_VIEW -> table(kind, isTemporary, isUnlogged);
       case VIEW -> view(replaces, isTemporary);
       case INDEX -> index(isUnique);
       case SEQUENCE -> {
@@ -80,7 +80,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     return in.take("IF", "NOT", "EXISTS");
   }
 
-  private Statement table(Kind kind, boolean isTemporary) {
+  private Statement table(Kind kind, boolean isTemporary, boolean isUnlogged) {
     boolean ifNotExists = ifNotExists();
     List<String> name = name(in, isTemporary);
     in.refuse("OF", "list the columns");
@@ -120,12 +120,20 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
         .ifPresent(placement::add);
     if (hasElements) {
       return new SchemaStatement.CreateTable(
-          name, ifNotExists, elements, placement, onCommit, key, parent);
+          name, ifNotExists, elements, placement, isUnlogged, onCommit, key, parent);
     }
     in.expect("AS");
     in.refuse("EXECUTE", "write the query");
     return new SchemaStatement.CreateFromQuery(
-        kind, name, ifNotExists, columns, placement, onCommit, query(), common.hasData());
+        kind,
+        name,
+        ifNotExists,
+        columns,
+        placement,
+        isUnlogged,
+        onCommit,
+        query(),
+        common.hasData());
   }
 
   /// Reads the clauses between a table's columns and ON COMMIT.

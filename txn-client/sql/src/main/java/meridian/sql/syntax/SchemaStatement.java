@@ -65,6 +65,7 @@ public sealed interface SchemaStatement extends Statement {
       boolean ifNotExists,
       List<TableElement> elements,
       List<PlacementClause> placement,
+      boolean isUnlogged,
       Optional<OnCommit> onCommit,
       Optional<PartitionClause.Key> key,
       Optional<PartitionClause.Parent> parent)
@@ -77,6 +78,7 @@ public sealed interface SchemaStatement extends Statement {
       boolean ifNotExists,
       List<String> columns,
       List<PlacementClause> placement,
+      boolean isUnlogged,
       Optional<OnCommit> onCommit,
       String query,
       boolean hasData)

@@ -165,7 +165,7 @@ public final class StatementParser {
         in.peek(1).category() != Category.END
             && !in.peek(1).isAny(AFTER_ITEMS)
             && CreateParser.isTemporary(in);
-    in.takeAny("UNLOGGED TABLE", "UNLOGGED", "TABLE");
+    boolean isUnlogged = in.takeAny("UNLOGGED TABLE", "UNLOGGED", "TABLE").startsWith("UNLOGGED");
     List<String> name = CreateParser.name(in, isTemporary);
     String query = head + " " + in.rest();
     var _ = locatedQuery(query);
@@ -176,6 +176,7 @@ public final class StatementParser {
             false,
             List.of(),
             List.of(),
+            isUnlogged,
             Optional.empty(),
             query,
             true));

@@ -65,10 +65,14 @@ record Alterations(Draft draft) {
         new Tunings(draft).check(statement.name(), tuning);
       }
     }
-    if (statement.actions().stream().allMatch(Tune.class::isInstance)) {
-      return;
+    if (!statement.actions().stream().allMatch(Tune.class::isInstance)) {
+      applyInPasses(statement, entry.get());
     }
-    if (Lookup.kindOf(entry.get()) == Kind.VIEW
+    new Tunings(draft).recordLogging(statement);
+  }
+
+  private void applyInPasses(SchemaStatement.AlterTable statement, Names.Entry entry) {
+    if (Lookup.kindOf(entry) == Kind.VIEW
         && statement.actions().getFirst() instanceof AlterColumn(_, ColumnChange change)
         && (change instanceof SetDefault
             || change instanceof AddIdentity

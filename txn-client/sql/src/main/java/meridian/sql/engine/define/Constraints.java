@@ -383,6 +383,10 @@ record Constraints(Draft draft) {
           "constraints on %1$s tables may reference only %1$s tables",
           child.isTemporary() ? "temporary" : "permanent");
     }
+    if (parent.isUnlogged() && !child.isUnlogged()) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "constraints on permanent tables may reference only permanent tables");
+    }
     if (parent.contents() == TableDefinition.Contents.DELETED_ON_COMMIT
         && child.contents() == TableDefinition.Contents.WRITTEN) {
       throw SqlState.FEATURE_NOT_SUPPORTED.error(

@@ -83,7 +83,7 @@ record Inheritance(Draft draft) {
   private void check(TableDefinition table) {
     if (table.placement() instanceof Placement.ByColumn
         || ExpiryPolicy.of(table).isPresent()
-        || table.contents() != TableDefinition.Contents.WRITTEN) {
+        || (table.contents() != TableDefinition.Contents.WRITTEN && !table.isUnlogged())) {
       throw SqlError.unsupported(
           "a partitioned table with tablespace_column, row expiry or ON COMMIT",
           "give that to its partitions");

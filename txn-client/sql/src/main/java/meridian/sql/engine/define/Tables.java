@@ -61,7 +61,12 @@ record Tables(Draft draft) {
     }
     List<Field> fields = written.stream().map(columns::field).toList();
     Constraints.checkKeys(constraints, fields.stream().map(Field::name).toList());
-    long table = empty(name, fields, contents(name, statement.onCommit()), statement.placement());
+    long table =
+        empty(
+            name,
+            fields,
+            contents(name, statement.isUnlogged(), statement.onCommit()),
+            statement.placement());
     // An expression must know which of the other columns are generated.
     written.forEach(column -> columns.declare(table, column));
     written.forEach(column -> columns.bindValue(table, column));
@@ -156,7 +161,9 @@ record Tables(Draft draft) {
         empty(
             name,
             fields,
-            isView ? contents(statement.hasData()) : contents(name, statement.onCommit()),
+            isView
+                ? contents(statement.hasData())
+                : contents(name, statement.isUnlogged(), statement.onCommit()),
             statement.placement());
     if (isView) {
       draft.put(
@@ -175,13 +182,17 @@ record Tables(Draft draft) {
   }
 
   private static Contents contents(
-      QualifiedName table, Optional<SchemaStatement.OnCommit> onCommit) {
+      QualifiedName table, boolean isUnlogged, Optional<SchemaStatement.OnCommit> onCommit) {
     if (onCommit.isPresent() && !Temporary.has(table)) {
       throw SqlState.INVALID_TABLE_DEFINITION.error(
           "ON COMMIT can only be used on temporary tables");
     }
+    if (isUnlogged && Temporary.has(table)) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "only temporary relations may be created in temporary schemas");
+    }
     return switch (onCommit.orElse(SchemaStatement.OnCommit.PRESERVE_ROWS)) {
-      case PRESERVE_ROWS -> Contents.WRITTEN;
+      case PRESERVE_ROWS -> isUnlogged ? Contents.UNLOGGED : Contents.WRITTEN;
       case DELETE_ROWS -> Contents.DELETED_ON_COMMIT;
       case DROP -> Contents.DROPPED_ON_COMMIT;
     };
@@ -286,7 +297,8 @@ record Tables(Draft draft) {
     return draft.tree().family(table).stream();
   }
 
-  private boolean references(TableDefinition child, TableDefinition table) {
+  /// Whether a foreign key references a table, directly or as a partition of another.
+  boolean references(TableDefinition child, TableDefinition table) {
     return child.parents().contains(table.number())
         || draft.tree().ancestors(table).stream()
             .anyMatch(one -> child.parents().contains(one.number()));

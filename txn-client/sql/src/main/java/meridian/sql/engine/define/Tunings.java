@@ -1,6 +1,7 @@
 package meridian.sql.engine.define;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
@@ -8,6 +9,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.TableDefinition.Contents;
 import meridian.sql.catalog.Temporary;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.Names;
@@ -17,9 +19,11 @@ import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StorageParameters;
+import meridian.sql.syntax.TableAction;
 import meridian.sql.syntax.Tuning;
 
-/// Checks the actions that have no effect here, so that none succeeds where PostgreSQL's fails.
+/// Checks the actions that have no effect on the rows, so that none succeeds where PostgreSQL's
+/// fails.
 record Tunings(Draft draft) {
   void apply(SchemaStatement.Tune statement) {
     SchemaStatement.Target target = statement.target();
@@ -80,7 +84,7 @@ record Tunings(Draft draft) {
     }
   }
 
-  /// PostgreSQL lets no logged table reference an unlogged one, and nothing here tells them apart.
+  /// PostgreSQL lets no logged table reference an unlogged one.
   private void checkLogging(Definition relation, boolean isLogged) {
     if (Temporary.has(relation.number())) {
       throw SqlState.INVALID_TABLE_DEFINITION.error(
@@ -90,15 +94,45 @@ record Tunings(Draft draft) {
         || (relation instanceof TableDefinition table && table.isMaterializedView())) {
       throw SqlState.WRONG_OBJECT_TYPE.error("cannot change logged status of a view");
     }
+    if (!(relation instanceof TableDefinition table) || table.isUnlogged() != isLogged) {
+      return;
+    }
     draft.stored().require(Extent.WHOLE);
-    for (TableDefinition child : draft.stored().all(TableDefinition.class)) {
-      for (long parent : child.parents()) {
-        if (parent != child.number() && relation.number() == (isLogged ? child.number() : parent)) {
-          throw SqlError.unsupported(
-              "SET LOGGED or SET UNLOGGED across a foreign key",
-              "leave it out, since every table is logged");
-        }
+    for (TableDefinition other : draft.stored().all(TableDefinition.class)) {
+      if (other.number() != table.number()
+          && other.isUnlogged() == isLogged
+          && (isLogged
+              ? new Tables(draft).references(table, other)
+              : new Tables(draft).references(other, table))) {
+        throw SqlState.INVALID_TABLE_DEFINITION.error(
+            "could not change table \"%s\" to %s table \"%s\"",
+            table.name(),
+            isLogged
+                ? "logged because it references unlogged"
+                : "unlogged because it is referenced by logged",
+            other.name());
       }
+    }
+  }
+
+  /// Records SET LOGGED or SET UNLOGGED. As in PostgreSQL, the other actions of the statement do
+  /// not see it, and a partitioned table ignores it.
+  void recordLogging(SchemaStatement.AlterTable statement) {
+    List<Boolean> changes =
+        statement.actions().stream()
+            .flatMap(
+                action ->
+                    action instanceof TableAction.Tune(Tuning.Logging(boolean isLogged))
+                        ? Stream.of(isLogged)
+                        : Stream.empty())
+            .toList();
+    if (changes.size() > 1) {
+      throw SqlError.unsupported("changing the logged status twice", "use two statements");
+    }
+    if (!changes.isEmpty()
+        && draft.lookup().relation(statement.name()).definition() instanceof TableDefinition table
+        && !table.isPartitioned()) {
+      draft.put(table.holding(changes.getFirst() ? Contents.WRITTEN : Contents.UNLOGGED));
     }
   }
 

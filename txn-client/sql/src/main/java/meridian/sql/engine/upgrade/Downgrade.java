@@ -52,10 +52,13 @@ final class Downgrade {
     this.defaults = new PlainDefaults(this.changed, stored);
   }
 
-  /// Format 4 has no room for the numbers of dropped columns, the count of renamed labels or the
-  /// type of a sequence. No stored row depends on them.
+  /// Format 4 has no room for the numbers of dropped columns, the count of renamed labels, the type
+  /// of a sequence or UNLOGGED. No stored row depends on them.
   private static Catalog withoutHistory(Catalog catalog) {
     Catalog plain = catalog.mapTables(table -> table.withDroppedColumns(List.of()));
+    plain =
+        plain.mapTables(
+            table -> table.isUnlogged() ? table.holding(TableDefinition.Contents.WRITTEN) : table);
     for (Definition.EnumType type : catalog.all(Definition.EnumType.class)) {
       plain =
           plain.with(
