@@ -97,7 +97,7 @@ class GinIndexTest {
         "insert into doc values (2, '{5}')");
     assertEquals("1;2", client.rows("select id from doc where tags && '{5,6}' order by id"));
     assertEquals("", client.rows("select id from doc where tags @> '{-1}'"));
-    assertEquals("0A000", client.state("alter table doc alter tags type text"));
+    assertEquals("42704", client.state("alter table doc alter tags type text"));
 
     client.each("update doc set tags = tags[:10]");
     assertEquals("1", client.rows("select id from doc where tags @> '{6}'"));

@@ -26,6 +26,7 @@ import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
@@ -209,6 +210,10 @@ record Indexes(Draft draft) {
           "cannot use more than %d columns in an index", KEYS_MAX);
     }
     for (Field key : keys) {
+      if (!key.type().isComparable() && key.type().base() instanceof ArrayType) {
+        // PostgreSQL creates the index, and fails only when it compares two rows.
+        throw SqlError.unsupported("an index on the type " + key.type(), "leave it out");
+      }
       if (!key.type().isComparable()) {
         throw SqlState.UNDEFINED_OBJECT.error(
             "data type %s has no default operator class for access method \"btree\"", key.type());
