@@ -99,7 +99,7 @@ record OperatorClasses(Draft draft) {
         && keyTypes(table, index).stream().anyMatch(key -> !isBuiltIn(method, family(key.base())));
   }
 
-  /// It is empty if an earlier release has stored a key that has no translation.
+  /// It is empty if a key has a text of formats 1 to 4 without a translation.
   private List<Type<?>> keyTypes(TableDefinition table, IndexDefinition index) {
     if (index.computed().isEmpty()) {
       return index.places().stream()

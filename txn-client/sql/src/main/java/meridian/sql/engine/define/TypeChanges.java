@@ -274,7 +274,7 @@ record TypeChanges(Draft draft) {
   /// Checks a table's expressions, indexes and foreign keys, once its columns have their new types.
   void recheck(long number) {
     TableDefinition table = draft.table(number);
-    // An index that an earlier release should have refused must not block changes of other columns.
+    // A stored index may lack its class, which must not block the changes of other columns.
     TableDefinition old = draft.before.stored().table(number).orElseThrow();
     for (IndexDefinition index : table.indexes()) {
       if (index.places().stream()
