@@ -37,7 +37,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
           .at(in.offset());
     }
     return switch (kind) {
-      case TABLE, MATERIALIZED_VIEW -> table(kind, isTemporary);
+      case TABLE, MATERIALIZED_VIEW -> table(kind, isTemporary, isUnlogged);
       case VIEW -> view(replaces, isTemporary);
       case INDEX -> index(isUnique);
       case SEQUENCE -> {
@@ -80,7 +80,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     return in.take("IF", "NOT", "EXISTS");
   }
 
-  private Statement table(Kind kind, boolean isTemporary) {
+  private Statement table(Kind kind, boolean isTemporary, boolean isUnlogged) {
     boolean ifNotExists = ifNotExists();
     List<String> name = name(in, isTemporary);
     in.refuse("OF", "list the columns");
@@ -105,7 +105,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
             : Optional.empty();
     Optional<PartitionClause.Key> key =
         hasElements && in.take("PARTITION", "BY")
-            ? Optional.of(PartitionClause.key(in, this::key))
+            ? Optional.of(PartitionClause.key(in, () -> key("btree")))
             : Optional.empty();
     List<String> columns = hasElements ? List.of() : in.names();
     List<PlacementClause> placement = placement(elements, key.isPresent());
@@ -120,12 +120,20 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
         .ifPresent(placement::add);
     if (hasElements) {
       return new SchemaStatement.CreateTable(
-          name, ifNotExists, elements, placement, onCommit, key, parent);
+          name, ifNotExists, elements, placement, isUnlogged, onCommit, key, parent);
     }
     in.expect("AS");
     in.refuse("EXECUTE", "write the query");
     return new SchemaStatement.CreateFromQuery(
-        kind, name, ifNotExists, columns, placement, onCommit, query(), common.hasData());
+        kind,
+        name,
+        ifNotExists,
+        columns,
+        placement,
+        isUnlogged,
+        onCommit,
+        query(),
+        common.hasData());
   }
 
   /// Reads the clauses between a table's columns and ON COMMIT.
@@ -197,7 +205,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
     boolean isOnly = in.is("ONLY");
     List<String> table = common.table();
     String method = in.after("USING", in::name).orElse("btree");
-    List<Statement.Term> keys = in.enclosed(() -> in.list(this::key));
+    List<Statement.Term> keys = in.enclosed(() -> in.list(() -> key(method)));
     ElementParser clauses = common.elements();
     List<String> included = clauses.included();
     boolean areNullsEqual = clauses.areNullsEqual();
@@ -222,7 +230,7 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
   }
 
   /// Only a column and a call need no parentheses.
-  private Statement.Term key() {
+  private Statement.Term key(String method) {
     int start = in.index();
     boolean isEnclosed = in.is("(");
     Expr value =
@@ -255,6 +263,10 @@ record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
             .map(name -> "COLLATE " + Identifiers.quoteIdent(name) + " ")
             .orElse("");
     String operatorClass = new IndexParser(in, queries.expressions()).operatorClass();
+    if (!method.equals("btree") && in.peek().isAny(Set.of("ASC", "DESC", "NULLS"))) {
+      throw SqlError.unsupported("an order in an index of the method " + method, "leave it out")
+          .at(in.offset());
+    }
     boolean isDescending = in.takeAny("ASC", "DESC").equals("DESC");
     String unusual = isDescending ? "NULLS LAST" : "NULLS FIRST";
     String order =

@@ -39,13 +39,24 @@ public interface Table {
   Batches read(
       Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context);
 
+  /// Like [#read], in any order. The rows of other regions are fetched only after the nearest.
+  default Batches readHomeFirst(
+      Index index, List<Range> ranges, List<Integer> columns, Context context) {
+    return read(index, ranges, false, columns, context);
+  }
+
+  /// Whether [#read] takes some columns from the entries of a secondary index, without the rows.
+  default boolean isCoveredBy(Index index, List<Integer> columns) {
+    return false;
+  }
+
   /// Returns the number of rows that [#read] would return, if the table can find it more cheaply.
   default OptionalLong count(Index index, List<Range> ranges, Context context) {
     return OptionalLong.empty();
   }
 
-  /// Returns the positions of the primary key's columns. A key that was added to a table with rows
-  /// need not be the one by which they are stored.
+  /// Returns the positions of the primary key's columns. The rows need not be stored by a key that
+  /// was added to them.
   default List<Integer> primaryKey() {
     return indexes().getFirst().columns();
   }

@@ -118,7 +118,9 @@ record Constraints(Draft draft) {
 
   /// The catalog makes the names of constraints distinct across all tables.
   String stored(String name) {
-    return DistinctNames.forConstraint(name, draft.stored());
+    String stored = DistinctNames.forConstraint(name, draft.stored());
+    draft.constraintNames.put(stored, Optional.empty());
+    return stored;
   }
 
   private void add(TableDefinition table, TableElement.Check check) {
@@ -204,10 +206,12 @@ record Constraints(Draft draft) {
             Optional.empty(),
             IndexDeclaration.NONE.including(included)),
         key.options().tablespace());
-    attach(table.number(), new Unique(stored(name), places, number, key.isPrimary(), timing));
+    attach(
+        table.number(), new Unique(stored(name), places, number, key.isPrimary(), timing), false);
   }
 
-  private void attach(long table, Unique key) {
+  /// @param hasIndex whether the statement names an existing index, to spare a large table the work
+  private void attach(long table, Unique key, boolean hasIndex) {
     draft.edit(
         table,
         old ->
@@ -217,14 +221,15 @@ record Constraints(Draft draft) {
                         key.isPrimary() && key.places().contains(column.place())
                             ? column.nullable(false)
                             : column));
-    // While a table is empty, storing its rows by the new key costs nothing.
+    // The copy stores the rows by the new key. Without one, the key has an index like any other.
     if (key.isPrimary()
         && !key.timing().isDeferrable()
         && draft
             .before
             .stored()
             .table(table)
-            .filter(old -> !draft.sizes.exceeds(old, 0))
+            .filter(
+                old -> (!hasIndex && draft.sizes.canCopyAnyTable()) || !draft.sizes.isLarge(old))
             .isPresent()) {
       var _ = draft.copy(table);
     }
@@ -283,7 +288,9 @@ record Constraints(Draft draft) {
             .keepConstraints(
                 one -> !(one instanceof Unique implied && implied.index() == index.number())));
     attach(
-        table.number(), new Unique(stored(name), index.places(), index.number(), key.isPrimary()));
+        table.number(),
+        new Unique(stored(name), index.places(), index.number(), key.isPrimary()),
+        true);
     draft.set(DistinctNames.relinked(draft.stored()));
   }
 
@@ -375,6 +382,10 @@ record Constraints(Draft draft) {
       throw SqlState.INVALID_TABLE_DEFINITION.error(
           "constraints on %1$s tables may reference only %1$s tables",
           child.isTemporary() ? "temporary" : "permanent");
+    }
+    if (parent.isUnlogged() && !child.isUnlogged()) {
+      throw SqlState.INVALID_TABLE_DEFINITION.error(
+          "constraints on permanent tables may reference only permanent tables");
     }
     if (parent.contents() == TableDefinition.Contents.DELETED_ON_COMMIT
         && child.contents() == TableDefinition.Contents.WRITTEN) {

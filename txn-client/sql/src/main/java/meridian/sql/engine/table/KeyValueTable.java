@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDeclaration;
@@ -283,6 +284,23 @@ public final class KeyValueTable implements ChangeableTable {
   @Override
   public Batches read(
       Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context) {
+    return read(
+        index, ranges, columns, context, (reader, path) -> reader.open(path, ranges, isReversed));
+  }
+
+  @Override
+  public Batches readHomeFirst(
+      Index index, List<Range> ranges, List<Integer> columns, Context context) {
+    return read(
+        index, ranges, columns, context, (reader, path) -> reader.openHomeFirst(path, ranges));
+  }
+
+  private Batches read(
+      Index index,
+      List<Range> ranges,
+      List<Integer> columns,
+      Context context,
+      BiFunction<TableReader, Path, RowCursor> open) {
     if (description.definition().contents() == TableDefinition.Contents.UNPOPULATED) {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "materialized view \"%s\" has not been populated", description.name());
@@ -301,11 +319,14 @@ public final class KeyValueTable implements ChangeableTable {
     RowCursor cursor =
         path.index().isInverted()
             ? new GinIndex(this, path.index(), rules().newFrame(context)).open(reader, path, ranges)
-            : reader.open(path, ranges, isReversed);
-    RowFormat.Decoder decoder = format.new Decoder(columns);
+            : open.apply(reader, path);
+    Optional<EntryDecoder> covering = entryDecoder(index, columns);
+    covering.ifPresent(_ -> cursor.skipRows());
+    BiFunction<Value, Value, @Nullable Object[]> decoder =
+        covering.isPresent() ? covering.get()::decode : format.new Decoder(columns)::decode;
     long[] seen = {0};
     return max -> {
-      List<@Nullable Object[]> batch = cursor.next(max, decoder::decode);
+      List<@Nullable Object[]> batch = cursor.next(max, decoder);
       storage.countScanned(batch.size());
       seen[0] += batch.size();
       boolean isAll = batch.isEmpty() && !index.isPartial() && ranges.equals(List.of(Range.ALL));
@@ -314,6 +335,23 @@ public final class KeyValueTable implements ChangeableTable {
       }
       return batch;
     };
+  }
+
+  @Override
+  public boolean isCoveredBy(Index index, List<Integer> columns) {
+    return entryDecoder(index, columns).isPresent();
+  }
+
+  private Optional<EntryDecoder> entryDecoder(Index index, List<Integer> columns) {
+    Path path = path(index);
+    if (path.index().isRows() || path.index().isInverted()) {
+      return Optional.empty();
+    }
+    List<Integer> keys = path.selectsHome() ? path.index().positions() : index.columns();
+    return EntryDecoder.of(
+        new EntryDecoder.Tuple(keys, path.fields()),
+        new EntryDecoder.Tuple(rows.positions(), fields(rows.positions())),
+        columns);
   }
 
   @Override

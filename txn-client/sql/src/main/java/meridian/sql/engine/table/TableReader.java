@@ -1,13 +1,17 @@
 package meridian.sql.engine.table;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -43,6 +47,23 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
         new EntryCursor(storage, streams(path, ranges, isReversed), isReversed));
   }
 
+  /// Opens the entries in the session's home, followed by those in the other tablespaces.
+  RowCursor openHomeFirst(KeyValueTable.Path path, List<Table.Range> ranges) {
+    Map<Long, List<KeyRange>> parts =
+        streams(path, ranges, false).stream()
+            .flatMap(List::stream)
+            .collect(
+                Collectors.groupingBy(
+                    range -> SqlKeyLayout.tablespaceOf(range.start()),
+                    TreeMap::new,
+                    Collectors.toList()));
+    List<KeyRange> near = requireNonNullElse(parts.remove(storage.home()), List.of());
+    return new RowCursor(
+        this,
+        path.index(),
+        new EntryCursor(storage, List.of(near), false).followedBy(List.copyOf(parts.values())));
+  }
+
   /// Opens the primary copy of the rows, in the order of their keys.
   ///
   /// @param from the least key to read; empty for the first row
@@ -66,8 +87,7 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
   /// @param last the suffix of that row; empty for none
   RowCursor openAfter(Optional<Value> last, List<Table.Range> ranges) {
     Optional<Key> start = last.map(suffix -> SqlKeyLayout.unplaced(table.rowKey(suffix)).next());
-    last.filter(_ -> table.homes.isPresent())
-        .ifPresent(suffix -> storage.useValuesOf(SqlKeyLayout.tablespaceOf(table.rowKey(suffix))));
+    last.ifPresent(this::useValuesOf);
     List<List<KeyRange>> streams =
         streams(table.path(table.indexes().getFirst()), ranges, false).stream()
             .map(stream -> stream.stream().map(range -> from(start, range)).toList())
@@ -160,20 +180,26 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
   List<Optional<Value>> rows(List<Value> suffixes) {
     var keys = new ArrayList<Key>(suffixes.size());
     for (Value suffix : suffixes) {
-      Key key = table.rowKey(suffix);
-      table.homes.ifPresent(_ -> storage.useValuesOf(SqlKeyLayout.tablespaceOf(key)));
-      keys.add(nearest(KeyRange.point(key)).start());
+      useValuesOf(suffix);
+      keys.add(nearest(KeyRange.point(table.rowKey(suffix))).start());
     }
     return storage.getAll(keys);
   }
 
-  /// Returns the part of a row's key after the prefix of its table, in whichever tablespace.
-  Value suffixOf(Key rowKey) {
-    Key prefix = table.rows.prefix();
+  /// Notes that the statement has values of a row, which may have to stay in its tablespace.
+  void useValuesOf(Value suffix) {
+    if (table.homes.isPresent()) {
+      storage.useValuesOf(SqlKeyLayout.tablespaceOf(table.rowKey(suffix)));
+    }
+  }
+
+  /// Returns the part of a key after the prefix of its index, in whichever tablespace.
+  Value suffixOf(StoredIndex index, Key key) {
+    Key prefix = index.prefix();
     int start =
-        rowKey.startsWith(prefix)
+        key.startsWith(prefix)
             ? prefix.size()
-            : SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(rowKey), prefix).size();
-    return Value.wrap(Arrays.copyOfRange(rowKey.unsafeBytes(), start, rowKey.size()));
+            : SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(key), prefix).size();
+    return Value.wrap(Arrays.copyOfRange(key.unsafeBytes(), start, key.size()));
   }
 }
