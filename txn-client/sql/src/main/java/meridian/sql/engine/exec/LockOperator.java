@@ -57,7 +57,8 @@ final class LockOperator implements Operator {
     boolean shares = isShared && storage.isUpgraded();
     locks.expect(
         waiting, shares, tables.stream().flatMap(table -> table.leaves().stream()).toList());
-    Batches rows = input.open(frame);
+    Batches all = input.open(frame);
+    Batches rows = max -> nextUnchanged(max, all, frame);
     if (waiting == Relation.Lock.Waiting.SKIP_LOCKED) {
       var candidates = new ArrayList<@Nullable Object[]>();
       return max -> reported(nextFree(max, rows, candidates, locks, shares, frame), frame);
@@ -70,6 +71,24 @@ final class LockOperator implements Operator {
           waiting == Relation.Lock.Waiting.WAIT);
       return reported(batch, frame);
     };
+  }
+
+  private List<@Nullable Object[]> nextUnchanged(int max, Batches rows, Frame frame) {
+    while (true) {
+      List<@Nullable Object[]> batch = rows.next(max);
+      List<@Nullable Object[]> unchanged =
+          batch.stream().filter(row -> !isChanged(row, frame)).toList();
+      if (batch.isEmpty() || !unchanged.isEmpty()) {
+        return unchanged;
+      }
+    }
+  }
+
+  /// As in PostgreSQL, it skips a row that a function or the body of a loop has changed meanwhile.
+  private boolean isChanged(@Nullable Object[] row, Frame frame) {
+    Storage storage = ((StorageContext) frame.context()).storage();
+    return keys(row, frame, true).stream()
+        .anyMatch(key -> storage.changerOf(key) == Storage.Changer.NESTED_COMMAND);
   }
 
   private List<@Nullable Object[]> reported(List<@Nullable Object[]> batch, Frame frame) {
@@ -86,6 +105,7 @@ final class LockOperator implements Operator {
       RowLocks locks,
       boolean shares,
       Frame frame) {
+    candidates.removeIf(row -> isChanged(row, frame));
     while (true) {
       if (candidates.size() < max) {
         candidates.addAll(rows.next(Math.min(Batches.SIZE, max) + SPARE_CANDIDATES));

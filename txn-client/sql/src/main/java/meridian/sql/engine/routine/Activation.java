@@ -35,7 +35,8 @@ final class Activation {
   long rowCount;
   @Nullable Object result;
 
-  /// Whether the statement that has started last is a query whose rows have effects when read.
+  /// Whether the statement that has started last is a query whose rows have effects or are locked
+  /// when read.
   boolean hasPendingEffects;
 
   /// The error whose handler is running.
@@ -105,7 +106,7 @@ final class Activation {
           () -> {
             StatementResult result =
                 execution.run(statement, parameters, program.isVolatile(), memory);
-            hasPendingEffects = !statement.changesRows() && !statement.isPlainQuery();
+            hasPendingEffects = !statement.changesRows() && statement.hasEffects();
             return reader.apply(result);
           });
     }

@@ -24,9 +24,9 @@ final class FetchedRows implements Iterator<@Nullable Object[]> {
   public boolean hasNext() {
     if (fetched.isEmpty()) {
       while (!hasEnded && fetched.size() < count) {
-        List<@Nullable Object[]> row = query.next(1);
-        hasEnded = row.isEmpty();
-        fetched.addAll(row);
+        List<@Nullable Object[]> rows = query.next(count - fetched.size());
+        hasEnded = rows.isEmpty();
+        fetched.addAll(rows);
       }
       count = isAtomic ? 50 : 1;
     }

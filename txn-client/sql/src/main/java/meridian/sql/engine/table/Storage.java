@@ -511,7 +511,7 @@ public final class Storage {
     NESTED_COMMAND
   }
 
-  Changer changerOf(Key key) {
+  public Changer changerOf(Key key) {
     return run.log()
         .firstWriter(key, position)
         .map(first -> first == command ? Changer.THIS_COMMAND : Changer.NESTED_COMMAND)

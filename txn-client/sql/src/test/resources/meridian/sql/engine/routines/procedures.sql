@@ -91,3 +91,23 @@ do $$ declare r record; n int = 0; begin
   end loop; raise notice '%', n; end $$
 do $$ declare r record; begin for r in select seen() from items loop truncate items; end loop; end $$
 do $$ declare r record; begin for r in select seen() where false loop null; end loop; raise notice '% %', r, found; end $$
+-- A loop with FOR UPDATE skips the rows that its body has changed before they are fetched.
+create table jobs(id int primary key, done bool default false)
+insert into jobs select generate_series(1, 80)
+create temporary table local_jobs as table jobs
+create procedure pair(source text, locking text) language plpgsql as $$ declare r record; ids int[]; begin
+  for r in execute format('select id from %s order by id for %s', source, locking) loop
+    ids = ids || r.id;
+    execute format('update %s set done = not done where id = $1', source) using r.id + 1;
+  end loop; raise notice '%', ids; end $$
+call pair('jobs', 'update')
+call pair('jobs', 'update skip locked')
+call pair('jobs', 'share')
+call pair('local_jobs', 'update')
+create function thin() returns int language plpgsql as $$ declare r record; n int = 0; begin
+  for r in select id from jobs order by id for update loop
+    n = n + 1;
+    delete from jobs where id = r.id + 15;
+  end loop; return n; end $$
+select thin()
+select array_agg(id order by id) from jobs
