@@ -84,11 +84,12 @@ final class LockOperator implements Operator {
     }
   }
 
-  /// As in PostgreSQL, it skips a row that a function or the body of a loop has changed meanwhile.
+  /// As in PostgreSQL, it skips a row that has changed since the query began: in a change of WITH,
+  /// a function, or the body of a loop.
   private boolean isChanged(@Nullable Object[] row, Frame frame) {
     Storage storage = ((StorageContext) frame.context()).storage();
     return keys(row, frame, true).stream()
-        .anyMatch(key -> storage.changerOf(key) == Storage.Changer.NESTED_COMMAND);
+        .anyMatch(key -> storage.changerOf(key) != Storage.Changer.NOBODY);
   }
 
   private List<@Nullable Object[]> reported(List<@Nullable Object[]> batch, Frame frame) {

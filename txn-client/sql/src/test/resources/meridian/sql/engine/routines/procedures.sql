@@ -111,3 +111,22 @@ create function thin() returns int language plpgsql as $$ declare r record; n in
   end loop; return n; end $$
 select thin()
 select array_agg(id order by id) from jobs
+-- FOR UPDATE also skips the rows that a change in WITH has changed.
+create table queue(id int primary key, done bool default false, n int)
+insert into queue(id, n) select g, g from generate_series(1, 3000) g
+with f as (update queue set done = true where id = 1 returning id),
+  n as (select id from queue where not done order by id limit 1 for update skip locked)
+  select f.id, n.id from f, n
+with f as (delete from queue where id = 2 returning id)
+  update queue set done = true where id = (select id from queue where not done and exists(select from f)
+  order by id limit 1 for update skip locked) returning id
+with a as (update queue set done = true where id in (select id from queue where not done order by id limit 2 for update skip locked) returning id),
+  b as (update queue set done = true where id in (select id from queue where not done order by id limit 2 for update) returning id)
+  select id from a union all select id from b
+with f as (update queue set done = true where id = 8) select id from queue where not done order by id limit 1 for update
+-- A claim must not take further rows in place of those that it has changed itself.
+update queue set done = true where id in (select id from queue where not done order by id limit 1200 for update skip locked)
+update queue set done = true from (select n from queue where not done order by id limit 1200 for update skip locked) c where queue.n = c.n
+with c as (select n from queue where not done order by id limit 300 for update skip locked)
+  update queue set done = true from c where queue.n between c.n and c.n
+select count(*), min(id) from queue where not done
