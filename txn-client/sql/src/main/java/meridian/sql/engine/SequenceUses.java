@@ -11,11 +11,11 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Overload;
-import meridian.sql.engine.schema.SequenceFunctions;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.NamedQuery;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.SequenceBody;
 import meridian.sql.engine.types.Context;
 
 /// Finds the calls of a query that may use a sequence, directly or through a function of the user.
@@ -92,8 +92,7 @@ record SequenceUses(Context context) {
         if (mayDraw || (isRoutine ? calls(function, READS) : READS.contains(function.name()))) {
           boolean isMovable = !isVolatile && !place.isList();
           found.add(
-              new Use(
-                  function.name(), SequenceFunctions.sequenceOf(call), mayDraw, isMovable, place));
+              new Use(function.name(), SequenceBody.sequenceOf(call), mayDraw, isMovable, place));
         }
       }
       scalar.operands().forEach(operand -> add(operand, place));

@@ -14,10 +14,10 @@ import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.SequenceBody;
 import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.Type;
-import org.jspecify.annotations.Nullable;
 
 /// The functions on sequences. They belong to a catalog, which resolves the name in their argument.
 public final class SequenceFunctions {
@@ -51,27 +51,11 @@ public final class SequenceFunctions {
     Body.General<?> current = call -> Sequences.of(call.context()).current(number.apply(call));
     all =
         List.of(
-            function("nextval", List.of(TEXT), new OnSequence(named, next)),
-            function("currval", List.of(TEXT), new OnSequence(named, current)),
+            function("nextval", List.of(TEXT), new SequenceBody(named, next)),
+            function("currval", List.of(TEXT), new SequenceBody(named, current)),
             function("lastval", List.of(), call -> Sequences.of(call.context()).last()),
-            function("setval", List.of(TEXT, INT8), new OnSequence(named, set)),
-            function("setval", List.of(TEXT, INT8, BOOL), new OnSequence(named, set)));
-  }
-
-  /// The body of a function that can tell which sequence a call uses.
-  private record OnSequence(Function<Scalar.Call, OptionalLong> sequence, Body.General<?> body)
-      implements Body.General<Object> {
-    @Override
-    public @Nullable Object apply(Call call) {
-      return body.apply(call);
-    }
-  }
-
-  /// Returns the number of the sequence that a call uses, if that is known before it runs.
-  public static OptionalLong sequenceOf(Scalar.Call call) {
-    return call.function().body() instanceof OnSequence body
-        ? body.sequence().apply(call)
-        : OptionalLong.empty();
+            function("setval", List.of(TEXT, INT8), new SequenceBody(named, set)),
+            function("setval", List.of(TEXT, INT8, BOOL), new SequenceBody(named, set)));
   }
 
   List<Overload> named(List<String> name) {
@@ -88,7 +72,7 @@ public final class SequenceFunctions {
   /// Returns the expression for the next value of an identity column.
   static Scalar next(long sequence) {
     var body =
-        new OnSequence(
+        new SequenceBody(
             _ -> OptionalLong.of(sequence), call -> Sequences.of(call.context()).next(sequence));
     return new Scalar.Call(function("nextval", List.of(), body), INT8);
   }
