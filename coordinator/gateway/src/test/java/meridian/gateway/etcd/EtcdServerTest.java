@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.meridian.etcd.AuthStatusRequest;
+import dev.meridian.etcd.AuthStatusResponse;
 import dev.meridian.etcd.CompactionRequest;
 import dev.meridian.etcd.CompactionResponse;
 import dev.meridian.etcd.DeleteRangeRequest;
@@ -283,14 +285,11 @@ class EtcdServerTest {
     fails(
         EtcdError.REQUEST_TOO_LARGE,
         () -> first.put(put.setValue(ByteString.copyFrom(new byte[3 << 19]))));
-    var huge =
-        assertThrows(
-            EtcdException.class,
-            () -> first.put(put.setValue(ByteString.copyFrom(new byte[3 << 20]))));
-    assertEquals(GrpcStatus.RESOURCE_EXHAUSTED, huge.status());
-    fails(
-        EtcdError.REQUEST_TOO_LARGE,
-        () -> first.put(put.setValue(ByteString.copyFrom(new byte[17 << 20]))));
+    for (int size : List.of(3 << 20, 17 << 20)) {
+      ByteString huge = ByteString.copyFrom(new byte[size]);
+      var refusal = assertThrows(EtcdException.class, () -> first.put(put.setValue(huge)));
+      assertEquals(GrpcStatus.RESOURCE_EXHAUSTED, refusal.status());
+    }
     var cut =
         first
             .open("KV/Put", RangeResponse.getDefaultInstance())
@@ -310,6 +309,18 @@ class EtcdServerTest {
     fails(EtcdError.INVALID_SORT_OPTION, () -> first.range(unsortable));
     assertEquals(largest, second.get("big").getKvs(0).getValue());
     assertEquals(0, first.get("k".repeat(9_000)).getCount());
+  }
+
+  @Test
+  void theAuthStatusHasBothRevisions() {
+    long revision = first.put("auth-status", "").getHeader().getRevision();
+    AuthStatusResponse status =
+        first.call(
+            "Auth/AuthStatus",
+            AuthStatusRequest.getDefaultInstance(),
+            AuthStatusResponse.getDefaultInstance());
+    assertEquals(1, status.getAuthRevision());
+    assertTrue(status.getHeader().getRevision() >= revision);
   }
 
   @Test

@@ -41,10 +41,14 @@ record GrpcFormat() implements WireFormat {
 
   static void requireSize(int bytes) {
     if (bytes > MESSAGE_BYTES_MAX) {
-      throw new EtcdException(
-          GrpcStatus.RESOURCE_EXHAUSTED,
-          "grpc: received message larger than max (%d vs. %d)".formatted(bytes, MESSAGE_BYTES_MAX));
+      throw tooLarge(String.valueOf(bytes));
     }
+  }
+
+  static EtcdException tooLarge(String size) {
+    return new EtcdException(
+        GrpcStatus.RESOURCE_EXHAUSTED,
+        "grpc: received message larger than max (%s vs. %d)".formatted(size, MESSAGE_BYTES_MAX));
   }
 
   @Override

@@ -20,6 +20,7 @@ import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.LoginFailure;
 import meridian.gateway.etcd.call.Call;
 import meridian.gateway.etcd.call.EtcdError;
+import meridian.gateway.etcd.call.Headers;
 import meridian.gateway.etcd.call.Methods;
 import meridian.model.AccessChange;
 import meridian.model.ErrorReason;
@@ -34,6 +35,9 @@ public final class Logins {
   private static final int LENDERS_MAX = 16;
   private static final String LOOPBACK = "127.0.0.1";
   private static final Duration OWN_TIMEOUT = Duration.ofSeconds(5);
+
+  /// etcd counts the changes of users through its API, from 1. This port allows no such change.
+  private static final long AUTH_REVISION = 1;
 
   private final CallerConnectionPool pool;
   private final KnownTickets tickets = new KnownTickets(() -> System.nanoTime() / 1_000_000);
@@ -50,9 +54,20 @@ public final class Logins {
     methods.unary(
         "Auth/Authenticate", AuthenticateRequest.getDefaultInstance(), this::authenticate);
     methods.unary(
-        "Auth/AuthStatus",
-        AuthStatusRequest.getDefaultInstance(),
-        (_, call) -> AuthStatusResponse.newBuilder().setEnabled(hasUsers(callerOf(call))).build());
+        "Auth/AuthStatus", AuthStatusRequest.getDefaultInstance(), (_, call) -> status(call));
+  }
+
+  private AuthStatusResponse status(Call call) {
+    var status =
+        AuthStatusResponse.newBuilder()
+            .setEnabled(hasUsers(callerOf(call)))
+            .setAuthRevision(AUTH_REVISION);
+    try {
+      status.setHeader(Headers.at(call.database().revisions().recent()));
+    } catch (RuntimeException unreadable) {
+      // Clients ask before they log in, when they may not read the revision.
+    }
+    return status.build();
   }
 
   Optional<Lease> leaseIfLoggedIn(Caller presented) {

@@ -9,8 +9,10 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import meridian.gateway.access.MessageBudget;
 import meridian.gateway.etcd.call.EtcdError;
 import meridian.gateway.etcd.call.EtcdException;
 import meridian.gateway.etcd.call.Methods;
@@ -56,19 +58,29 @@ final class Router implements HttpPort.Handler {
                     ClusterService.VERSION,
                     "etcdcluster",
                     ClusterService.CLUSTER_VERSION));
-        case "/health", "/readyz" -> {
-          String why =
-              isStopping
-                  ? "the gateway is shutting down"
-                  : shared.options().whyNotReady().get().orElse("");
-          replyHealth(request, why);
-        }
-        case "/livez" -> replyHealth(request, "");
+        case "/health" -> replyHealth(request, whyNotReady().orElse(""));
+        case "/readyz" -> replyToProbe(request, whyNotReady());
+        case "/livez" -> replyToProbe(request, Optional.empty());
         default -> start(request, route(request, path));
       }
     } catch (RuntimeException failure) {
       WireFormat.of(request, false).fail(request.response(), EtcdException.of(failure));
     }
+  }
+
+  private Optional<String> whyNotReady() {
+    return isStopping
+        ? Optional.of("the gateway is shutting down")
+        : shared.options().whyNotReady().get();
+  }
+
+  /// etcd names the check that has failed. This is the one that fails without a quorum.
+  private static void replyToProbe(HttpServerRequest request, Optional<String> failure) {
+    request
+        .response()
+        .setStatusCode(failure.isEmpty() ? 200 : 503)
+        .putHeader("content-type", "text/plain; charset=utf-8")
+        .end(failure.map(why -> "[-]linearizable_read failed: " + why).orElse("ok") + "\n");
   }
 
   private static void replyHealth(HttpServerRequest request, String why) {
@@ -153,7 +165,8 @@ final class Router implements HttpPort.Handler {
   private static Future<byte[]> refusal(Throwable failure) {
     boolean isTooLarge =
         failure instanceof InvalidRequest refused && refused.reason() == ErrorReason.LIMIT_EXCEEDED;
-    return Future.failedFuture(isTooLarge ? EtcdError.REQUEST_TOO_LARGE.exception() : failure);
+    return Future.failedFuture(
+        isTooLarge ? GrpcFormat.tooLarge("over " + MessageBudget.MESSAGE_BYTES_MAX) : failure);
   }
 
   /// Long calls have their own limit, which leaves room for renewals and unlocks.

@@ -243,6 +243,23 @@ class EtcdPortTest {
   }
 
   @Test
+  void probesAreAnsweredInTextAndHealthInJson() throws Exception {
+    assertEquals("200 ok\n", get("/readyz"));
+    whyCutOff = Optional.of("no majority");
+    assertEquals("503 [-]linearizable_read failed: no majority\n", get("/readyz"));
+    assertEquals("200 ok\n", get("/livez"));
+    assertEquals("503 {\"health\":\"false\",\"reason\":\"no majority\"}", get("/health"));
+  }
+
+  private String get(String path) throws Exception {
+    try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + number + path));
+      var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      return response.statusCode() + " " + response.body();
+    }
+  }
+
+  @Test
   void aReaderThatKeepsUpGetsMoreThanTheBudget() throws Exception {
     var stream = watch(client);
     Responses<WatchResponse> out = watches.take().responses;
