@@ -58,10 +58,12 @@ record CallDispatcher(PortLoop loop, CallerConnectionPool callers, Caller caller
 
   private Future<Message> start(Lease lease, Message request, CallMemoryBudget allowance) {
     if (NonBlockingCallHandler.accepts(request)) {
-      Database db = service(lease.databaseOn(loop.context()), allowance).session(request);
-      Optional<NonBlockingSession> session = db.nonBlocking();
+      Optional<Database> db =
+          service(lease.databaseOn(loop.context()), allowance).sessionWithoutBlocking(request);
+      Optional<NonBlockingSession> session = db.flatMap(Database::nonBlocking);
       if (session.isPresent()) {
-        return new NonBlockingCallHandler(loop, db, session.get(), allowance).start(request);
+        return new NonBlockingCallHandler(loop, db.orElseThrow(), session.get(), allowance)
+            .start(request);
       }
     }
     return loop.onThread(() -> service(lease.database(), allowance).execute(request));

@@ -24,20 +24,15 @@ import dev.meridian.v1.ScanRequest;
 import dev.meridian.v1.StatusResponse;
 import dev.meridian.v1.WatchRequest;
 import java.time.Duration;
+import java.util.Optional;
 import meridian.client.Database;
-import meridian.client.PermanentException;
-import meridian.client.Tokens;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.http.CallMemoryBudget;
 import meridian.model.Limits;
-import meridian.model.Timestamp;
 import meridian.txn.ReadBudget;
 
 /// Executes a parsed call with its caller's rights, in a separate session. Execution blocks.
 record KeyValueService(Database connection, CallerCredentials claim, CallMemoryBudget allowance) {
-  /// The largest lead of a session token that is attributed to a clock that has jumped.
-  private static final long CLOCK_JUMP_MILLIS_MAX = 60_000;
-
   /// Executes a call that does not [wait][Rpc#waits].
   Message execute(Message request) {
     Database db = session(request);
@@ -107,33 +102,29 @@ record KeyValueService(Database connection, CallerCredentials claim, CallMemoryB
     return new LockCallHandler(db).acquire(request, responder::isWanted);
   }
 
-  /// Returns a new session with the request's token and timeout. This does not block.
+  /// Returns a new session with the request's token and timeout.
   Database session(Message request) {
     return session(request, allowance);
   }
 
+  /// Returns the same as [#session], or empty if that would block.
+  Optional<Database> sessionWithoutBlocking(Message request) {
+    Database db = newSession(request, allowance);
+    boolean isResumed = SessionToken.of(request).map(token -> token.tryResume(db)).orElse(true);
+    return isResumed ? Optional.of(db) : Optional.empty();
+  }
+
   private Database session(Message request, ReadBudget reads) {
+    Database db = newSession(request, reads);
+    SessionToken.of(request).ifPresent(token -> token.resume(db));
+    return db;
+  }
+
+  private Database newSession(Message request, ReadBudget reads) {
     Database db = connection.newSession(reads).withReservedKeys();
-    MessageFields.text(request, "session").ifPresent(token -> resume(db, token));
     return MessageFields.text(request, "timeout")
         .map(text -> MessageFields.shortDuration("timeout", text, 1))
         .map(db::withTimeout)
         .orElse(db);
-  }
-
-  /// Clients repeat the token of their last response. If a clock has jumped since, the token is
-  /// valid again once that clock has caught up, so the call is worth repeating.
-  private static void resume(Database db, String token) {
-    Timestamp seen = CallFailure.parsing("session", () -> Tokens.parseSession(token));
-    try {
-      db.saw(seen);
-    } catch (PermanentException inTheFuture) {
-      if (seen.isAfter(db.now().plusMillis(CLOCK_JUMP_MILLIS_MAX))) {
-        throw inTheFuture;
-      }
-      throw new CallFailure(
-          FailureReason.UNAVAILABLE,
-          "the session token is ahead of this gateway's time: try again, and compare the servers' clocks if this persists");
-    }
   }
 }

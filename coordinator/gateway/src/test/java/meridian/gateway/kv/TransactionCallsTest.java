@@ -24,6 +24,7 @@ import meridian.client.Options;
 import meridian.client.Tokens;
 import meridian.model.ChangeCursor;
 import meridian.model.Key;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.WatchToken;
 import org.junit.jupiter.api.Tag;
@@ -292,14 +293,18 @@ class TransactionCallsTest extends TwoGateways {
   }
 
   @Test
-  void aSessionTokenFromBeforeAClockJumpIsWorthResending() {
-    String put = "{'key': 'jumped', 'value': '', 'session': '%s'}";
-    String jumped = Tokens.format(db.now().plusMillis(40_000));
-    assertEquals(
-        "resend", api.fails(503, "clocks", "put", put.formatted(jumped)).getString("retry"));
-    String foreign = Tokens.format(db.now().plusMillis(3_600_000));
-    api.fails(400, "this cluster", "put", put.formatted(foreign));
-    assertEquals(List.of(), column(api.ok("scan", "{'prefix': 'jumped'}"), "value"));
+  void aSessionTokenInTheFutureStillReadsItsWrites() {
+    for (long leadMillis : List.of(40_000L, 3_600_000L)) {
+      Timestamp future = db.now().plusMillis(leadMillis);
+      String session = ", 'session': '" + Tokens.format(future) + "'}";
+      String value = String.valueOf(leadMillis);
+      JsonObject put = api.ok("put", "{'key': 'jumped', 'value': '" + value + "'" + session);
+      assertTrue(future.isAfter(Tokens.parseSession(put.getString("session")).plusMillis(2_000)));
+      JsonObject get = other.ok("get", "{'keys': ['jumped'], 'reads': 'session'" + session);
+      assertEquals(List.of(value), column(get, "value"));
+      JsonObject scan = other.ok("scan", "{'prefix': 'jumped', 'reads': 'stale 5s'" + session);
+      assertEquals(List.of(value), column(scan, "value"));
+    }
   }
 
   @Test
