@@ -27,6 +27,7 @@ import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.program.Syntax;
 import meridian.txn.Attempt;
+import meridian.txn.CallbackResult;
 import meridian.txn.CausalContext;
 import meridian.txn.ClientMessage;
 import meridian.txn.Entry;
@@ -607,6 +608,30 @@ public final class Database implements AutoCloseable {
     Session session = driver.query(own -> own);
     return driver.await(
         done -> session.afterAllCommits(memory, range, micros(options.timeout()), done));
+  }
+
+  /// Internal: starts a strict read, and returns whether it has succeeded within the timeout. The
+  /// result completes with the connection locked, so only poll it, or pass it to [#awaitProbes].
+  public CompletableFuture<Boolean> probe(List<Key> keys) {
+    var hasAnswered = new CompletableFuture<Boolean>();
+    new NonBlockingSession(this, driver, memory)
+        .getAll(
+            keys,
+            ReadOptions.STRICT,
+            result -> hasAnswered.complete(result instanceof CallbackResult.Ok<?>));
+    return hasAnswered;
+  }
+
+  /// Internal: waits until all [probes][#probe] have ended, or the time is over. They then go on.
+  public void awaitProbes(List<CompletableFuture<Boolean>> probes, Duration time) {
+    var over =
+        CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new)).thenApply(_ -> true);
+    driver.runInSession(session -> session.after(micros(time), () -> over.complete(false)));
+    try {
+      var _ = driver.get(over);
+    } catch (InterruptedException interrupted) {
+      throw BlockingSession.interrupted();
+    }
   }
 
   /// Internal: opens a snapshot of about the present that includes everything that this session has

@@ -559,6 +559,59 @@ class RevisionsTest {
     assertEquals(Map.of(), left);
   }
 
+  @Test
+  void leasesInAnUnavailableShardDelayNoOthers() {
+    put(first, A);
+    cluster.oracles().etcd().covered(cluster.oracles().etcd().start(), 1);
+    List<Key> stranded = List.of(key("b"), key("c"), key("d"));
+    first.call(
+        operator,
+        connection -> {
+          Database db = connection.withReservedKeys();
+          long id = 0;
+          for (Key key : Stream.concat(stranded.stream(), Stream.of(Z)).toList()) {
+            EtcdLeaseRows.granted(++id, 2, 3_000).forEach(db::put);
+            db.put(key, leased(id));
+            db.put(EtcdLeaseRows.attached(id, key), Value.EMPTY);
+          }
+          return db.afterAllCommits(KeyRange.prefix(EtcdSpace.LEASES));
+        });
+    KeyRange unavailable = KeyRange.of(A, key("m"));
+    first.dropRequests(
+        request ->
+            request instanceof ClientMessage.Read read
+                && read.ranges().stream().anyMatch(range -> range.keys().overlaps(unavailable)));
+    var reaper = new LeaseReaper();
+    for (int pass = 0; pass < 3; pass++) {
+      long millis = millisOfPass(reaper);
+      assertTrue(millis < 900, "a pass took " + millis + " ms");
+      assertEquals(3, leaseCount());
+      operator.pause(SECONDS);
+    }
+
+    first.dropRequests(_ -> false);
+    for (int pass = 0; pass < 3; pass++) {
+      var _ = millisOfPass(reaper);
+      operator.pause(SECONDS);
+    }
+    assertEquals(0, leaseCount());
+    assertEquals(Map.of(), first.call(operator, db -> db.getAll(stranded)));
+  }
+
+  private long millisOfPass(LeaseReaper reaper) {
+    return first.call(
+        operator,
+        db -> {
+          long startMillis = db.now().millis();
+          reaper.pass(db.withReservedKeys(), () -> 3_000);
+          return db.now().millis() - startMillis;
+        });
+  }
+
+  private long leaseCount() {
+    return first.call(operator, db -> db.scan(EtcdLeaseRows.STATES).count());
+  }
+
   /// The rows are those that the loss of one shard's commits can leave.
   @Test
   void serversRepairAndEndLeasesAfterARecovery() {
