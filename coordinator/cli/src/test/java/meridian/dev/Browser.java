@@ -17,14 +17,17 @@ import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 
 /// Headless Chromium, operated by keyboard only.
 final class Browser implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int TABS_MAX = 60;
 
   private final ChromeDriver driver;
 
@@ -81,13 +84,75 @@ final class Browser implements AutoCloseable {
 
   /// Activates a button or link, once it exists.
   void press(String label) {
-    driver
-        .findElement(By.xpath("(//button | //a | //summary)[contains(., '" + label + "')]"))
-        .sendKeys(Keys.ENTER);
+    control(label).sendKeys(Keys.ENTER);
   }
 
   void type(String field, String text) {
     driver.findElement(By.name(field)).sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE, text);
+  }
+
+  /// Activates a button twice, as a double click does.
+  void pressTwice(String label) {
+    control(label).sendKeys(Keys.ENTER, Keys.ENTER);
+  }
+
+  private WebElement control(String label) {
+    return driver.findElement(
+        By.xpath("(//button | //a | //summary)[contains(., '" + label + "')]"));
+  }
+
+  void logIn(String user, String secret) throws InterruptedException {
+    await("#login", "Log in");
+    type("user", user);
+    type("secret", secret);
+    press("Log in");
+  }
+
+  /// Presses Tab until the focus is on an element, as someone without a mouse has to.
+  void tabTo(String selector) {
+    for (int tabs = 0; !hasFocus(selector); tabs++) {
+      assertTrue(tabs < TABS_MAX, "Tab does not reach " + selector);
+      keys(Keys.TAB);
+    }
+  }
+
+  boolean hasFocus(String selector) {
+    return Boolean.TRUE.equals(
+        driver.executeScript("return document.activeElement.matches(arguments[0])", selector));
+  }
+
+  /// Sends keys to the element that has the focus.
+  void keys(CharSequence... keys) {
+    new Actions(driver).sendKeys(keys).perform();
+  }
+
+  /// Counts the finished calls of a path of the console's API.
+  long calls(String path) {
+    return Long.parseLong(
+        String.valueOf(
+            driver.executeScript(
+                "return performance.getEntriesByName(new URL('api/' + arguments[0], location).href).length",
+                path)));
+  }
+
+  void allowClipboardAndDownloads(Path folder) {
+    driver.executeCdpCommand(
+        "Browser.grantPermissions",
+        Map.of("permissions", List.of("clipboardReadWrite", "clipboardSanitizedWrite")));
+    driver.executeCdpCommand(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", folder.toString()));
+  }
+
+  void awaitClipboard(String text) throws InterruptedException {
+    await(
+        () -> String.valueOf(driver.executeScript("return navigator.clipboard.readText()")),
+        "^" + Pattern.quote(text) + "$");
+  }
+
+  /// The browser gives a download its name once it is complete.
+  void awaitDownload(Path file) throws InterruptedException {
+    await(() -> file + (Files.exists(file) ? " exists" : " is missing"), " exists$");
   }
 
   /// The text of an element, with spaces between cells; empty if it is hidden.

@@ -1,6 +1,7 @@
 package meridian.dev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 import picocli.CommandLine;
 
 /// The console of `dev` in a real browser.
@@ -120,10 +122,10 @@ class ConsoleBrowserTest {
         root.put(Key.utf8("salary/bob"), Value.utf8("secret"));
       }
       browser.open(console.url());
-      logIn(browser, "ada", "wrong");
+      browser.logIn("ada", "wrong");
       browser.await("#error", "password is wrong");
       assertEquals("", browser.text("main"));
-      logIn(browser, "ada", Files.readString(folder.resolve("certs/ada.password")));
+      browser.logIn("ada", Files.readString(folder.resolve("certs/ada.password")));
       browser.await("#servers", "n2 iowa healthy");
       browser.press("Shards");
       browser.await("#shard-list", "s1 hidden");
@@ -162,9 +164,9 @@ class ConsoleBrowserTest {
       browser.await("#servers", "n1 oregon healthy");
       HostedNode node = cluster.nodes().getFirst();
       node.addUser("root", "the right password", true, List.of());
-      logIn(browser, "root", "wrong");
+      browser.logIn("root", "wrong");
       browser.await("#error", "password is wrong");
-      logIn(browser, "root", "the right password");
+      browser.logIn("root", "the right password");
       browser.press("Start workload");
       browser.await("#totals", "Commits/s\\s+[1-9]\\d");
       browser.await("#logout", "Log out root");
@@ -188,12 +190,48 @@ class ConsoleBrowserTest {
     }
   }
 
-  private static void logIn(Browser browser, String user, String password)
-      throws InterruptedException {
-    browser.await("#login", "Log in");
-    browser.type("user", user);
-    browser.type("secret", password);
-    browser.press("Log in");
+  @Test
+  void theDataPageWorksWithTheKeyboardAlone(@TempDir Path downloads) throws Exception {
+    String value = "é".repeat(400) + "end";
+    try (var browser = new Browser();
+        var cluster = DevCluster.start(plan("oregon"), _ -> {});
+        var console = new DevConsole(cluster, Optional.of(0));
+        Database db = Meridian.connect(Banner.uri(cluster))) {
+      db.put(Key.utf8("doc/1"), Value.utf8(value));
+      browser.open(console.url());
+      browser.allowClipboardAndDownloads(downloads);
+      browser.await("#servers", "n1 oregon healthy");
+      browser.tabTo("a[href='#data']");
+      browser.keys(Keys.ENTER);
+      browser.tabTo("[name=prefix]");
+      browser.keys("doc/", Keys.ENTER);
+      browser.await("#result", "é{250}…\\s+803 bytes, text");
+
+      // The page has only the start of the value, but both give all of it.
+      browser.tabTo("#result button[value=Copy]");
+      browser.keys(Keys.ENTER);
+      browser.awaitClipboard(value);
+      browser.tabTo("#result button[value=Download]");
+      browser.keys(Keys.ENTER);
+      browser.awaitDownload(downloads.resolve("value"));
+      assertEquals(value, Files.readString(downloads.resolve("value")));
+
+      browser.tabTo("#value-format");
+      browser.keys(Keys.ARROW_DOWN);
+      browser.await("#result", "0x(c3a9){250}…\\s+803 bytes, hexadecimal");
+      browser.tabTo("#result button[value=Expand]");
+      browser.keys(Keys.ENTER);
+      browser.await("#result", "c3a9656e64\\s+803 bytes");
+      assertTrue(browser.hasFocus("#result button"), "the focus has left the value");
+
+      browser.type("text", "select 6 * 7, pg_sleep(1)");
+      browser.pressTwice("Run");
+      browser.await("#query > button[aria-disabled=true]", "Run");
+      browser.await("#result", "42");
+      browser.await("#query > button[aria-disabled=false]", "Run");
+      assertEquals(1, browser.calls("sql"));
+      assertEquals(List.of(), browser.errors());
+    }
   }
 
   @Test

@@ -33,7 +33,13 @@ export function valueCell(item, prefersHex) {
   const tools = html("div", "tools muted", `${number(value.size)} ${value.size === 1 ? "byte" : "bytes"}, ${kind}`);
   const cell = html("div", "", code(shown(value) + (isCut(value) ? "…" : "")), tools);
   if (isCut(value)) {
-    const expand = async () => cell.replaceWith(valueCell({ ...item, value: await whole() }, prefersHex));
+    const expand = async () => {
+      const expanded = valueCell({ ...item, value: await whole() }, prefersHex);
+      const hadFocus = cell.contains(document.activeElement);
+      cell.replaceWith(expanded);
+      // The button that had the keyboard's focus is gone.
+      if (hadFocus) expanded.querySelector("button")?.focus({ preventScroll: true });
+    };
     tools.append(actionButton("Expand", expand));
   }
   // Browsers offer the clipboard only over HTTPS or loopback.
