@@ -16,9 +16,13 @@ final class DiskMonitor {
     LOG,
     /// A state flush ran out of space; its changes are still in the log.
     STATE,
+    /// The volume has no free inodes. The state's spare files are for deletions (rule M34).
+    FILES,
     /// A log write has stalled.
     STILL
   }
+
+  private record Reading(long freeBytes, boolean lacksFiles) {}
 
   private static final System.Logger LOG = System.getLogger("meridian.disk");
   private static final long MEBIBYTE = 1024 * 1024;
@@ -73,12 +77,14 @@ final class DiskMonitor {
     // A stalled disk may block the free-space query too, so run only one at a time.
     if (!isQuerying) {
       isQuerying = true;
-      loop.executeBlocking(() -> disk.freeBytes().getAsLong())
+      loop.executeBlocking(
+              () -> new Reading(disk.freeBytes().getAsLong(), disk.lacksFiles().getAsBoolean()))
           .onComplete(
               asked -> {
                 isQuerying = false;
                 if (asked.succeeded()) {
-                  onFreeBytes(asked.result());
+                  onFreeBytes(asked.result().freeBytes());
+                  setRefusal(Refusal.FILES, asked.result().lacksFiles());
                 }
               });
     }
@@ -117,7 +123,8 @@ final class DiskMonitor {
     if (refusals.contains(Refusal.LOG)) {
       return DiskSpaceLevel.NONE;
     }
-    return refusals.contains(Refusal.STATE) ? DiskSpaceLevel.LAST : free;
+    boolean isRefused = refusals.contains(Refusal.STATE) || refusals.contains(Refusal.FILES);
+    return isRefused ? DiskSpaceLevel.LAST : free;
   }
 
   private String trouble(DiskSpaceLevel room, long freeBytes) {

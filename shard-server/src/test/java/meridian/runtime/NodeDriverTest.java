@@ -29,6 +29,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.model.NodeId;
 import meridian.node.ClockStamp;
@@ -55,6 +56,7 @@ class NodeDriverTest {
   private final ScriptedNode node = new ScriptedNode();
   private final Meters meters = new Meters();
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicBoolean lacksFiles = new AtomicBoolean();
   private final BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
   private final NodeDriver driver =
       new NodeDriver(
@@ -65,7 +67,7 @@ class NodeDriverTest {
           new NodeClock(),
           meters,
           new NodeDriver.Settings(5, 10, 1_000_000, 1),
-          Optional.of(new Disk(log, state, freeBytes::get, 1_000)),
+          Optional.of(new Disk(log, state, freeBytes::get, lacksFiles::get, 1_000)),
           fatal::add);
 
   @AfterEach
@@ -267,6 +269,18 @@ class NodeDriverTest {
     String trouble = driver.diskStatus().orElseThrow().trouble();
     assertTrue(trouble.contains("900 MiB are free: check its inodes"), trouble);
     log.recover();
+  }
+
+  @Test
+  void spareFilesAreLeftForDeletions() throws InterruptedException {
+    var last = new Input.RoomLeft(DiskSpaceLevel.LAST);
+    lacksFiles.set(true);
+    driver.start();
+    assertEquals(last, node.awaitNews());
+    String trouble = driver.diskStatus().orElseThrow().trouble();
+    assertTrue(trouble.contains("check its inodes"), trouble);
+    lacksFiles.set(false);
+    assertEquals(ENOUGH, node.awaitNewsBut(last));
   }
 
   @Test

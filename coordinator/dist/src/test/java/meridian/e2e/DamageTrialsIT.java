@@ -177,7 +177,9 @@ class DamageTrialsIT {
   private Map<Path, byte[]> readFiles() throws IOException {
     Map<Path, byte[]> files = new TreeMap<>();
     try (Stream<Path> paths = Files.walk(data())) {
-      for (Path path : paths.filter(Files::isRegularFile).toList()) {
+      Path spares = data().resolve("state/spare"); // They are empty, and never read.
+      for (Path path :
+          paths.filter(Files::isRegularFile).filter(file -> !file.startsWith(spares)).toList()) {
         files.put(data().relativize(path), Files.readAllBytes(path));
       }
     }

@@ -31,7 +31,7 @@ import meridian.storage.tables.TableFiles;
 final class DiskTableFiles implements TableFiles {
   private static final System.Logger LOG = System.getLogger("meridian.storage");
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})\\.table");
-  private static final FileAttribute<?> OWNER_ONLY =
+  static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -51,6 +51,7 @@ final class DiskTableFiles implements TableFiles {
   private final int alignment;
   private final ReadRetryPause retryPause;
   private final ReserveFile reserve;
+  private final SpareFiles spares;
   private final OpenTableFiles channels;
   private final AtomicLong sizeBytes = new AtomicLong();
   private final AtomicLong writtenBytes = new AtomicLong();
@@ -73,6 +74,7 @@ final class DiskTableFiles implements TableFiles {
             () -> System.nanoTime() / 1_000_000,
             Thread::sleep);
     this.reserve = new ReserveFile(folder);
+    this.spares = new SpareFiles(folder.resolveSibling("spare"));
     list().forEach(file -> sizeBytes.addAndGet(path(file).toFile().length()));
   }
 
@@ -82,6 +84,10 @@ final class DiskTableFiles implements TableFiles {
 
   long sizeBytes() {
     return sizeBytes.get();
+  }
+
+  SpareFiles spares() {
+    return spares;
   }
 
   long writtenBytes() {
@@ -108,11 +114,31 @@ final class DiskTableFiles implements TableFiles {
 
   @Override
   public Output create(long file) {
+    return create(file, SpareFiles.FOR_MERGES);
+  }
+
+  @Override
+  public Output createForMerge(long file) {
+    return create(file, 0);
+  }
+
+  private Output create(long file, int sparesToKeep) {
+    var _ = spares.replenish(); // Otherwise flushes would take the inodes that merges have freed.
     try {
-      return new FileOutput(
-          file, new FileOutputStream(Files.createFile(path(file), OWNER_ONLY).toFile()));
+      createEmpty(path(file), sparesToKeep);
+      return new FileOutput(file, new FileOutputStream(path(file).toFile()));
     } catch (IOException failure) {
       throw writeFailure(file, failure);
+    }
+  }
+
+  private void createEmpty(Path file, int sparesToKeep) throws IOException {
+    try {
+      Files.createFile(file, OWNER_ONLY);
+    } catch (IOException failure) {
+      if (!DiskLogFiles.isOutOfSpace(folder, failure) || !spares.moveTo(file, sparesToKeep)) {
+        throw failure;
+      }
     }
   }
 

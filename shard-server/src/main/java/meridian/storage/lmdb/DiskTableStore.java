@@ -106,8 +106,15 @@ public final class DiskTableStore extends TableStore {
   /// Deletes leftover files, and starts merging and scrubbing.
   DiskTableStore start() {
     deleteUnlistedFiles();
+    files.spares().start();
     thread.start();
     return this;
+  }
+
+  /// Whether the store has used spare files that it cannot replace, because the volume has no free
+  /// inodes. It tries to replace them, and so may block. Thread-safe.
+  public boolean lacksFiles() {
+    return !files.spares().replenish();
   }
 
   /// The store's totals. The counters start at zero with each process.

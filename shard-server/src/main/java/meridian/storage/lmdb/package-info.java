@@ -7,6 +7,7 @@
 /// - `LOCK`: locked while a process uses the directory
 /// - `log/HEAD` and `log/*.seg`: the log; see `meridian.storage.wal`
 /// - `state/tables` and `state/catalog`: the state, with one durable commit per flush
+/// - `state/spare`: empty files, for a volume without free inodes
 ///
 /// A log or a state that is still a single LMDB file, `data.mdb`, is converted when it is opened.
 /// `meridian.storage.upgrade` does that through a [DiskSourceFolder]. The other classes here only

@@ -66,7 +66,8 @@ public final class Merge {
     this.outdatedThrough = outdatedThrough;
     this.reader = reader;
     this.out =
-        new TableWriter(reader.blocks().files(), reader.blocks().codec(), policy.options(), file);
+        TableWriter.ofMerge(
+            reader.blocks().files(), reader.blocks().codec(), policy.options(), file);
   }
 
   /// Writes the step's table. It uses only immutable data, so flushes can run meanwhile.

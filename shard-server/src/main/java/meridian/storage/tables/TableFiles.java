@@ -46,6 +46,11 @@ public interface TableFiles extends AutoCloseable {
 
   Output create(long file);
 
+  /// Creates a file even with the last of the spare ones, which flushes leave (rule M34).
+  default Output createForMerge(long file) {
+    return create(file);
+  }
+
   /// Reads part of a file. Thread-safe.
   ///
   /// @throws Unreadable if the bytes do not exist

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.Timestamp;
@@ -17,7 +18,7 @@ final class TableWriter implements AutoCloseable {
   /// Keeps a tree shallow even if its separators are long.
   private static final int FAN_OUT_MIN = 8;
 
-  private final TableFiles files;
+  private final Supplier<TableFiles.Output> creator;
   private final BlockCodec codec;
   private final int blockBytes;
   private final long file;
@@ -25,7 +26,16 @@ final class TableWriter implements AutoCloseable {
   private long position;
 
   TableWriter(TableFiles files, BlockCodec codec, TableOptions options, long file) {
-    this.files = files;
+    this(() -> files.create(file), codec, options, file);
+  }
+
+  static TableWriter ofMerge(TableFiles files, BlockCodec codec, TableOptions options, long file) {
+    return new TableWriter(() -> files.createForMerge(file), codec, options, file);
+  }
+
+  private TableWriter(
+      Supplier<TableFiles.Output> creator, BlockCodec codec, TableOptions options, long file) {
+    this.creator = creator;
     this.codec = codec;
     this.blockBytes = options.blockBytes();
     this.file = file;
@@ -48,7 +58,7 @@ final class TableWriter implements AutoCloseable {
   @SuppressWarnings(
       "ByteBufferBackingArray") // A codec's buffers begin at the start of their array.
   private BlockRef append(ByteBuffer block, boolean compresses) {
-    output = output.or(() -> Optional.of(files.create(file)));
+    output = output.or(() -> Optional.of(creator.get()));
     ByteBuffer stored = codec.encode(block, compresses);
     BlockRef ref = BlockRef.of(position, stored);
     output.orElseThrow().append(stored.array(), ref.length());

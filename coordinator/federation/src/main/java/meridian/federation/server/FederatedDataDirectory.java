@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import meridian.client.Version;
 import meridian.config.FederationFormat;
@@ -28,6 +29,7 @@ import meridian.runtime.CachedStateStore;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
+import meridian.storage.lmdb.DiskTableStore;
 import meridian.storage.lmdb.LmdbRecords;
 import meridian.storage.lmdb.LmdbStores;
 import meridian.storage.lmdb.MapLimits;
@@ -42,7 +44,11 @@ import meridian.storage.records.RecordStore;
 /// which the key was used. Records count as lost only if a listed federation's stores are missing
 /// or damaged. A start with the wrong cluster file therefore does not make the key unusable.
 public record FederatedDataDirectory(
-    DataDirectory directory, RecordStore records, CachedStateStore state) implements AutoCloseable {
+    DataDirectory directory,
+    RecordStore records,
+    CachedStateStore state,
+    BooleanSupplier lacksFiles)
+    implements AutoCloseable {
   private static final String KEY = "SERVER_KEY";
   private static final String REKEY = "REKEY";
   private static final String FEDERATIONS = FederationFormat.DIRECTORY_FILE;
@@ -147,12 +153,12 @@ public record FederatedDataDirectory(
     Optional<RecordStore> records = Optional.empty();
     try {
       records = Optional.of(openRecords(data, name, directory));
+      DiskTableStore tables = LmdbStores.openState(directory, MapLimits.DEFAULT);
       return new FederatedDataDirectory(
           directory,
           records.get(),
-          new CachedStateStore(
-              LmdbStores.openState(directory, MapLimits.DEFAULT),
-              Runtime.getRuntime().maxMemory() / 8));
+          new CachedStateStore(tables, Runtime.getRuntime().maxMemory() / 8),
+          tables::lacksFiles);
     } catch (IOException | RuntimeException failure) {
       records.ifPresent(RecordStore::close);
       directory.close();

@@ -173,7 +173,12 @@ public final class FederatedServer implements AutoCloseable {
     logins = new LoginService(vertx, users, audit, Optional.empty());
 
     var disk =
-        new Disk(stores.records(), stores.state(), stores::usableBytes, config.headroomBytes());
+        new Disk(
+            stores.records(),
+            stores.state(),
+            stores::usableBytes,
+            stores.lacksFiles(),
+            config.headroomBytes());
     server =
         listening(
             config.listen(),

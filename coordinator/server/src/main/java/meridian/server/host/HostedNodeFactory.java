@@ -144,7 +144,13 @@ final class HostedNodeFactory {
             log.recovered().isEmpty(),
             connections);
     MonitoredNode monitored = MonitoredNode.of(self, config.region(), node, delayed);
-    Disk disk = new Disk(log, state, () -> usableBytes(data), config.headroomBytes());
+    Disk disk =
+        new Disk(
+            log,
+            state,
+            () -> usableBytes(data),
+            opened.state()::lacksFiles,
+            config.headroomBytes());
     NodeServer server =
         listen(
             setup(self, gatekeeper, directory, controlPlane, colocation),
