@@ -131,6 +131,33 @@ class LargeStatementsTest {
             .rows());
   }
 
+  /// The table is large enough for the forms of a schema change that avoid one transaction.
+  @Test
+  void anAddedPrimaryKeyRewritesItsTableAtomically() {
+    var roomier = new SqlRegions(ROUND_TRIP_MICROS, 1_000);
+    String add = "alter table heap add primary key (id)";
+    roomier.run(
+        HERE,
+        "create table heap(id int, n int)",
+        "create index on heap(n)",
+        "insert into heap select x * 7919 % 6007, x from generate_series(1, 6006) x",
+        "insert into heap values (1, 0)");
+    assertEquals("23505", assertThrows(SqlError.class, () -> roomier.run(HERE, add)).state());
+
+    roomier.run(HERE, "delete from heap where n = 0", "begin", add);
+    assertEquals(List.of("6006"), roomier.run(THERE, "select count(*) from heap").rows());
+    roomier.start(THERE, "insert into heap values (0, 0)");
+    roomier.pause(1_000_000);
+    assertTrue(roomier.isRunning(THERE));
+    roomier.run(HERE, "commit");
+    roomier.await(THERE);
+
+    assertEquals(List.of("6007"), roomier.run(HERE, "select count(*) from heap").rows());
+    String plan =
+        roomier.run(THERE, "explain analyze select * from heap where id = 7").rows().toString();
+    assertTrue(plan.contains("1 request(s)"), plan);
+  }
+
   @Test
   void atReadCommittedItSeesLaterCommitsAndLosesNoUpdate() {
     regions.run(HERE, TABLES);
