@@ -55,6 +55,9 @@ public interface Definer {
     /// Notes that TRUNCATE has deleted the rows of a table.
     void truncated(long table);
 
+    /// Notes that an object has got a new number.
+    void renumbered(long from, long to);
+
     /// Sets how many values of a sequence are used up. It takes effect for others with the commit.
     void restart(Definition.Sequence sequence, long taken);
 

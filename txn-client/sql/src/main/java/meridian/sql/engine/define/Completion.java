@@ -62,6 +62,7 @@ record Completion(Draft draft) {
         List.copyOf(draft.work),
         List.copyOf(draft.notices),
         Map.copyOf(draft.constraintNames),
+        Map.copyOf(draft.newNumbers),
         inPlace);
   }
 

@@ -59,6 +59,9 @@ final class Draft {
   /// The stored names that constraints have got, each with the constraint's earlier one.
   final Map<String, Optional<String>> constraintNames = new TreeMap<>();
 
+  /// The new number of each object that has got one, by its earlier number.
+  final Map<Long, Long> newNumbers = new TreeMap<>();
+
   /// Whether the statement changes only how expressions are written, and not what they mean.
   boolean onlyRenames;
 

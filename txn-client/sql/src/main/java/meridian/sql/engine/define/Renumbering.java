@@ -14,6 +14,7 @@ record Renumbering(long from, long to) {
   static long apply(Draft draft, long number) {
     var renumbering = new Renumbering(number, draft.nextNumberBeside(number));
     draft.editAll(renumbering::apply);
+    draft.newNumbers.put(number, renumbering.to);
     return renumbering.to;
   }
 

@@ -52,6 +52,10 @@ record RowWorker(Definer.Step step) {
       step.define(before.stored().nextVersion(change.after()));
     }
     step.storage().deferred().followNames(change.constraintNames());
+    change.newNumbers().entrySet().stream()
+        // A change that was made in place has not needed the number of the copy.
+        .filter(numbers -> change.after().table(numbers.getKey()).isEmpty())
+        .forEach(numbers -> step.renumbered(numbers.getKey(), numbers.getValue()));
     OptionalLong filled = OptionalLong.empty();
     try {
       for (RowWork one : work) {

@@ -42,6 +42,7 @@ import meridian.sql.syntax.Statement;
 /// @param after the edited catalog, which [Catalog#nextVersion(Catalog)] makes storable
 /// @param work in the order in which it must be done
 /// @param constraintNames the stored names that constraints get, each with the earlier one if any
+/// @param newNumbers the new number of each object that gets one, by its earlier number
 /// @param inPlace present if the change can be made in stages
 public record SchemaChange(
     String command,
@@ -49,6 +50,7 @@ public record SchemaChange(
     List<RowWork> work,
     List<SqlError> notices,
     Map<String, Optional<String>> constraintNames,
+    Map<Long, Long> newNumbers,
     Optional<InPlace> inPlace) {
   /// The facts about stored rows that choose between two ways to the same result.
   public interface Sizes {
@@ -84,6 +86,7 @@ public record SchemaChange(
         work.stream().filter(one -> one.scanned().isEmpty()).toList(),
         notices,
         constraintNames,
+        newNumbers,
         inPlace);
   }
 

@@ -83,14 +83,9 @@ final class Block {
     this.state =
         new TransactionState(
             environment.statementTime, environment.catalogs.confirmed(), environment.temporary);
-    this.restoreSession = sessionSavepoint();
+    this.restoreSession = environment.savepoint();
     environment.settings.beginTransaction();
     state.deferred.suspendFor(environment.disabledKeys::contains);
-  }
-
-  private Runnable sessionSavepoint() {
-    List<Runnable> undos = List.of(environment.savepoint(), environment.disabledKeys.savepoint());
-    return () -> undos.forEach(Runnable::run);
   }
 
   /// Returns the key-value transaction. It reads a snapshot with every acknowledged commit, unless
@@ -355,7 +350,7 @@ final class Block {
     }
     OpenTransaction tx = atStore();
     journal.ifPresent(Journal::setSavepoint);
-    var undos = new ArrayList<>(List.of(state.savepoint(), sessionSavepoint(), undoOthers));
+    var undos = new ArrayList<>(List.of(state.savepoint(), environment.savepoint(), undoOthers));
     if (savepoints.size() >= BUFFERING_SAVEPOINTS_MAX && tx.growth().isStaged()) {
       tx.growth().stage();
     }

@@ -38,6 +38,15 @@ final class DisabledKeys {
     }
   }
 
+  /// Follows a table to the new number that a rewrite or TRUNCATE has given it.
+  void follow(long from, long to) {
+    if (tables.contains(from)) {
+      tables = new HashSet<>(tables);
+      tables.remove(from);
+      tables.add(to);
+    }
+  }
+
   /// Returns an action that undoes the later changes.
   Runnable savepoint() {
     Set<Long> kept = tables;

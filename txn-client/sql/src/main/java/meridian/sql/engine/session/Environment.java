@@ -288,14 +288,16 @@ final class Environment {
   }
 
   /// Returns an action that undoes the later changes of what a rollback restores: the settings, the
-  /// channels of LISTEN, and the advisory locks of the transaction.
+  /// channels of LISTEN, the disabled keys, and the advisory locks of the transaction.
   Runnable savepoint() {
     Runnable restoreSettings = settings.savepoint();
     Runnable restoreChannels = listener.savepoint();
+    Runnable restoreKeys = disabledKeys.savepoint();
     int holds = locks.transactionHolds();
     return () -> {
       restoreSettings.run();
       restoreChannels.run();
+      restoreKeys.run();
       locks.keepTransactionHolds(holds);
     };
   }

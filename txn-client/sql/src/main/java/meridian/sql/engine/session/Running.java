@@ -297,6 +297,11 @@ sealed class Running extends Planning implements Definer.Step, Series.Host permi
     state.freshTables.add(table);
   }
 
+  @Override
+  public void renumbered(long from, long to) {
+    environment.disabledKeys.follow(from, to);
+  }
+
   private void store(Catalog changed) {
     Catalog before = state.catalog;
     state.catalog = FormatGate.store(environment.kv, transaction(), before, changed);
