@@ -252,7 +252,13 @@ final class Torture {
                 new LockClient(db, () -> connectUnrecorded(number), run, random, done.findings());
             case LargeTransactionClient.NAME ->
                 new LargeTransactionClient(
-                    db, () -> connectUnrecorded(number), run, i, random, done.findings());
+                    db,
+                    () -> connectUnrecorded(number),
+                    new KilledWriter(target.endpoints(number), options.tls()),
+                    run,
+                    i,
+                    random,
+                    done.findings());
             case RequestIdClient.NAME ->
                 new RequestIdClient(
                     db,
