@@ -50,6 +50,7 @@ import picocli.CommandLine.Spec;
     name = "bench",
     subcommands = {
       BackupBenchCommand.class,
+      BulkBenchCommand.class,
       ChangesBenchCommand.class,
       EtcdBenchCommand.class,
       KubernetesBenchCommand.class,

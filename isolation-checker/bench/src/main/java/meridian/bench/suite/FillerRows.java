@@ -24,11 +24,16 @@ record FillerRows(int valueBytes, int letters) {
     return Key.utf8((char) ('a' + letter) + "/" + (FIRST_ROW + row));
   }
 
+  /// Returns the size of a row's key and value.
+  int rowBytes() {
+    return KEY_BYTES + valueBytes;
+  }
+
   /// Writes rows whose keys and values total `bytes`.
   void write(Database db, long bytes) throws BenchmarkException, InterruptedException {
     Database patient = db.withTimeout(Duration.ofMinutes(1));
-    long rows = Math.ceilDiv(bytes, KEY_BYTES + valueBytes);
-    int batchRows = Math.ceilDiv(BATCH_BYTES, KEY_BYTES + valueBytes);
+    long rows = Math.ceilDiv(bytes, rowBytes());
+    int batchRows = Math.ceilDiv(BATCH_BYTES, rowBytes());
     var batches = new AtomicLong();
     Runnable loader =
         () -> {
@@ -47,7 +52,7 @@ record FillerRows(int valueBytes, int letters) {
   }
 
   /// Returns random bytes whose second half repeats the first.
-  private Value value(SplittableRandom random) {
+  Value value(SplittableRandom random) {
     var bytes = new byte[valueBytes];
     random.nextBytes(bytes);
     System.arraycopy(bytes, 0, bytes, valueBytes / 2, valueBytes / 2);

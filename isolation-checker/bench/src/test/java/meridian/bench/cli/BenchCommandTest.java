@@ -55,6 +55,25 @@ final class BenchCommandTest {
     assertFalse(ratio.has("serverCpu"), "servers have no processor time of their own in here");
   }
 
+  /// 12 MB outgrow the client's buffer.
+  @Test
+  void aLargeTransactionIsMeasuredAndChecked() {
+    String plan = "bulk --megabytes 12 --baseline-megabytes 1 --keys 1000 --seconds 0.2";
+    assertEquals(0, run(plan + " --format json --data " + folder), err::toString);
+    JsonNode figures = new ObjectMapper().readTree(out.toString()).get(0);
+    assertEquals(11_823, figures.get("rowsChecked").asDouble());
+    for (String name :
+        List.of(
+            "loadMBPerSecond",
+            "commitRatio",
+            "putP99Ratio",
+            "scanKeysPerSecond",
+            "countKeysPerSecond")) {
+      assertTrue(figures.get(name).asDouble() > 0, figures::toString);
+    }
+    assertTrue(err.toString().contains("writing 12 MB: 50%"), err::toString);
+  }
+
   /// In both modes, each run ends by checking that the totals are preserved.
   @Test
   void programsAreComparedWithTransactions() throws Exception {

@@ -28,6 +28,8 @@ class SuiteOptionsTest {
     assertRefused("--then-rate-percent 0", "must be 1 to 100");
     assertRefused("--then-rate-percent 50 --rate 10", "cannot be combined with --rate");
     assertRefused("--workload put --warm-up 1,2", "one for each workload");
+    assertRefused("bulk --megabytes 0", "--megabytes must be at least 1");
+    assertRefused("bulk --keys 0", "--keys must be at least 1");
     assertRefused("gateway --clients 0", "--clients must be 1 to");
     assertRefused("gateway --peer ignite", "--peer must be an etcd");
     assertRefused("etcd --clients 0", "--clients must be 1 to");
