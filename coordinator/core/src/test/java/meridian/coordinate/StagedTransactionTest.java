@@ -372,6 +372,41 @@ class StagedTransactionTest {
     assertEquals(names.length, other.scan(LETTERS).count());
   }
 
+  @Test
+  void aFederationKeepsTheLimitsAndSaysSo() {
+    VirtualCluster.Client member = cluster.connect(SERVERS.getFirst());
+    member.editReplies(reply -> reply instanceof ClientMessage.Welcome m ? ofFederation(m) : reply);
+    Database federation = member.database();
+    cluster.pass(100);
+    String large = "x".repeat(Limits.TXN_BYTES_MAX / 10);
+    String[] names = "a b c d e f g h s t u".split(" ", -1);
+
+    var refused =
+        assertThrows(
+            PermanentException.class, () -> federation.transact(tx -> put(tx, large, names)));
+
+    assertTrue(refused.isTransactionTooLarge());
+    assertTrue(refused.toString().contains("a federation has no larger"), refused.toString());
+    assertFalse(hasStages());
+  }
+
+  private static ClientMessage.Welcome ofFederation(ClientMessage.Welcome m) {
+    return new ClientMessage.Welcome(
+        m.id(),
+        m.clock(),
+        m.region(),
+        m.mapEpoch(),
+        m.runsPrograms(),
+        m.user(),
+        m.isLearner(),
+        m.hints(),
+        /* organization= */ 1,
+        /* knowsTurns= */ false,
+        m.epoch(),
+        m.isCutOff(),
+        m.clusterVersion());
+  }
+
   private boolean hasStages() {
     return !cluster.state(SERVERS.getFirst()).stages().isEmpty();
   }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -62,7 +63,7 @@ import meridian.validation.Validation;
 import meridian.validation.WorkLimits;
 import org.junit.jupiter.api.Test;
 
-/// Stages together with the other features of a shard (rules L49 to L58).
+/// Stages together with the other features of a shard (rules L49 to L58, and L72).
 class StageInteractionTest {
   private static final KeyRange LEAVING = KeyRange.of(Key.utf8("g"), Key.utf8("m"));
 
@@ -98,6 +99,52 @@ class StageInteractionTest {
     assertEquals(Map.of("a", "1", "b", "1"), values(leader));
   }
 
+  /// Lets enough time pass for a flush, and keeps the stage's lease.
+  private void flushOpenStage() {
+    for (int second = 0; second < 12; second++) {
+      stage.receipt();
+      close();
+    }
+    assertFalse(leader.stored(HiddenKeys.ALL).isEmpty());
+  }
+
+  @Test
+  void aFlushedStageSurvivesARestart() {
+    stage.write(put("a", "1"));
+    flushOpenStage();
+    leader.restart();
+    leader.leadAgain();
+    leader.chooseAll();
+
+    assertTrue(isLocked(leader, put("a", "x")));
+    stage.write(put("b", "1")).commit();
+    assertEquals(Map.of("a", "1", "b", "1"), values(leader));
+  }
+
+  @Test
+  void aSnapshotHasAllRowsOrNoneThroughoutTheInstallation() {
+    var slow = new LeaderFixture(Settings.builder().budgets(new WorkLimits(2, 600)).build());
+    List<String> keys = List.of("a", "b", "c", "d", "e", "f");
+    slow.written("e", "old");
+    Timestamp ts =
+        new StagedTxn(slow)
+            .write(keys.stream().map(key -> put(key, "new")).toArray(Write[]::new))
+            .commit();
+    var before = new Timestamp(ts.packed() - 1);
+    Map<String, String> all = keys.stream().collect(Collectors.toMap(key -> key, _ -> "new"));
+
+    int steps = 0;
+    for (; !slow.shardState().stages().isEmpty() && steps < 20; steps++) {
+      assertEquals(Map.of("e", "old"), values(slow, before, false));
+      assertEquals(all, values(slow, ts, false));
+      step(slow);
+    }
+
+    assertTrue(steps > 1 && slow.shardState().stages().isEmpty(), steps + " steps");
+    assertEquals(Map.of("e", "old"), values(slow, before, false));
+    assertEquals(all, values(slow, ts, false));
+  }
+
   @Test
   void nobodyReadsOrWritesHiddenKeys() {
     stage.write(put("a", "1"));
@@ -108,13 +155,7 @@ class StageInteractionTest {
     assertEquals(Optional.empty(), leader.shardState().latest(hidden));
     assertTrue(leader.shardState().versions().latestRaw(hidden).isPresent());
     leader.shardState().versions().scanInMemory(KeyRange.ALL, (key, _) -> fail(key.toString()));
-    IntStream.range(0, 12)
-        .forEach(
-            _ -> {
-              stage.receipt();
-              close();
-            });
-    assertFalse(leader.stored(HiddenKeys.ALL).isEmpty());
+    flushOpenStage();
     assertEquals(0, leader.shardState().versions().flushedSizes(KeyRange.ALL).bytes());
     assertEquals(
         Optional.of(Validation.HIDDEN),
@@ -372,6 +413,20 @@ class StageInteractionTest {
 
     assertEquals(Map.of("a", "1"), values(leader));
     assertEquals(List.of(), leader.stored(HiddenKeys.ALL));
+  }
+
+  @Test
+  void anAbortOnAFullDiskFreesTheRows() {
+    stage.write(put("a", "1"));
+    flushOpenStage();
+    leader.replica().replica().room(DiskSpaceLevel.SCARCE);
+    assertInstanceOf(StageAnswer.Refused.class, stage.append(List.of(), put("b", "1")));
+
+    stage.ask(new StageRequest.Release());
+    IntStream.range(0, 12).forEach(_ -> close());
+
+    assertEquals(List.of(), leader.stored(HiddenKeys.ALL));
+    assertEquals(Map.of(), values(leader));
   }
 
   @Test
