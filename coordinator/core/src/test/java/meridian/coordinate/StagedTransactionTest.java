@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.client.Database;
 import meridian.client.OpenTransaction;
@@ -30,6 +32,7 @@ import meridian.model.Write;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /// Transactions of a client whose buffer has room for two keys.
 @Tag("slow")
@@ -160,6 +163,89 @@ class StagedTransactionTest {
 
     holders.getFirst().commit();
     assertEquals("a=2 b=2 c=2 d=2", other.transact(StagedTransactionTest::contents));
+  }
+
+  @Test
+  void aRollbackEndsTheWaitOfAnInterruptedScan() {
+    assertRollbackEndsWait(StagedTransactionTest::contents);
+  }
+
+  @Test
+  void aRollbackEndsTheWaitOfInterruptedWrites() {
+    assertRollbackEndsWait(tx -> put(tx, "lost", "i", "a", "s", "b", "t", "c", "u", "v", "w", "x"));
+  }
+
+  private void assertRollbackEndsWait(Consumer<Transaction> blocked) {
+    try (OpenTransaction tx = db.begin(Duration.ofSeconds(40))) {
+      put(tx, "1", "e", "f", "g", "h");
+      OpenTransaction holder = lockFirstLetters();
+      Transaction.Mark mark = tx.mark();
+      assertInterrupted(() -> blocked.accept(tx));
+
+      tx.abandonSince(mark);
+
+      put(tx, "1", "j", "k", "s");
+      tx.commit();
+      holder.commit();
+    }
+    assertEquals(
+        "a=2 b=2 c=2 d=2 e=1 f=1 g=1 h=1 j=1 k=1 s=1",
+        other.transact(StagedTransactionTest::contents));
+  }
+
+  @Test
+  void aRangeWhoseHoldWasWithdrawnIsHeldAgain() {
+    try (OpenTransaction tx = db.begin(Duration.ofSeconds(40))) {
+      put(tx, "1", "e", "f", "g");
+      OpenTransaction holder = lockFirstLetters();
+      Transaction.Mark mark = tx.mark();
+      var early = KeyRange.of(key("a"), key("e"));
+      assertInterrupted(() -> tx.scan(early).list());
+      tx.abandonSince(mark);
+      cluster.pass(1_000);
+      holder.rollback();
+      cluster.pass(1_000);
+
+      assertEquals(List.of(), tx.scan(early).list());
+
+      assertThrows(RetriableException.class, () -> other.put(key("b"), Value.EMPTY));
+    }
+  }
+
+  @Test
+  void aRollbackDoesNotWithdrawReads() {
+    try (OpenTransaction tx = db.begin(Duration.ofSeconds(40))) {
+      assertEquals(Optional.empty(), tx.get(key("a")));
+      OpenTransaction holder = lockFirstLetters();
+      Transaction.Mark mark = tx.mark();
+      assertInterrupted(() -> put(tx, "lost", "e", "f", "g"));
+      tx.abandonSince(mark);
+      put(tx, "1", "h");
+
+      holder.commit();
+
+      assertThrows(RetriableException.class, tx::commit);
+    }
+  }
+
+  /// Returns a younger transaction with stages, for whose keys older ones wait (rule L44).
+  private OpenTransaction lockFirstLetters() {
+    cluster.pass(500);
+    OpenTransaction holder =
+        cluster.connect(SERVERS.getFirst(), 2).database().begin(Duration.ofSeconds(50));
+    put(holder, "2", "a", "b", "c", "d");
+    cluster.pass(500);
+    return holder;
+  }
+
+  /// Leaves an operation's wait after two seconds, as an interrupted thread does.
+  private void assertInterrupted(Executable blocked) {
+    cluster.after(
+        2_000_000,
+        () -> {
+          throw new CancellationException();
+        });
+    assertThrows(CancellationException.class, blocked);
   }
 
   @Test

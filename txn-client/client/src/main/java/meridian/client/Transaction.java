@@ -218,6 +218,13 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     forgetWrites(mark.ops());
   }
 
+  /// Internal: like [#undoTo], but also ends a large transaction's wait for locks that an
+  /// interrupted operation has left behind. No operation may be under way.
+  public void abandonSince(Mark mark) {
+    driver().runInSession(session -> attempt().overflow().abandonSince(mark.writes()));
+    forgetWrites(mark.ops());
+  }
+
   /// Internal: whether a commit would write anything.
   public boolean hasWrites() {
     return driver().query(_ -> !attempt().buffer().isReadOnly());

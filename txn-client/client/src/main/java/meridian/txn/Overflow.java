@@ -206,6 +206,16 @@ public final class Overflow {
     buffer.undoTo(savepoint.mark);
   }
 
+  /// Like [#undoTo], for a caller that has no operation under way. Whatever still waits for the
+  /// stages was interrupted, and must not delay later operations (rule L74).
+  public void abandonSince(Savepoint savepoint) {
+    if (isAwaited()) {
+      staged.orElseThrow().reads().forgetHolds();
+      stages().withdrawFrom(savepoint.batch);
+    }
+    undoTo(savepoint);
+  }
+
   private void undoStaged(Savepoint savepoint, Staged both) {
     if (both.stages().hasWritesFrom(savepoint.batch)) {
       stageReads(); // Their rows include the discarded writes.

@@ -101,6 +101,18 @@ final class Stage {
     }
   }
 
+  /// Gives up the blocks that are not known to be stored. The rollback or the release also removes
+  /// them from the leader's queue.
+  void withdraw() {
+    if (isIdle() || isRollingBack) {
+      return;
+    }
+    sent.values().forEach(block -> block.call().cancel());
+    sent.clear();
+    unsent.clear();
+    receipt.ifPresentOrElse(stored -> rollBack(stored.blocks()), () -> all.release(this));
+  }
+
   void read(List<StageRequest.Range> ranges, Consumer<List<StageAnswer.Page>> then) {
     var request = new StageRequest.Read(receipt.orElseThrow().blocks(), ranges);
     var _ =
@@ -203,14 +215,9 @@ final class Stage {
               shard + " has changed since it was read: run the transaction again"));
       return;
     }
-    for (Sent block : sent.values()) {
-      block.call().cancel();
-      all.takeBack(block.content());
-    }
+    sent.values().forEach(block -> all.takeBack(block.content()));
     unsent.forEach(all::takeBack);
-    sent.clear();
-    unsent.clear();
-    receipt.ifPresentOrElse(stored -> rollBack(stored.blocks()), () -> all.release(this));
+    withdraw();
     all.advance();
   }
 

@@ -92,6 +92,11 @@ final class StagedReads {
     stages.whenStored(whenHeld, whenFailed);
   }
 
+  /// Makes later reads hold their ranges again, because some holds were never stored (rule L74).
+  void forgetHolds() {
+    held.clear();
+  }
+
   /// Whether a page of held keys may be older than its hold, as one from a deposed leader is.
   boolean precedesHold(Page page) {
     return stages.of(page.shard()).filter(stage -> page.slot() >= stage.heldSlot()).isEmpty();

@@ -53,6 +53,9 @@ final class Stages {
 
   private long sending;
 
+  /// Whether that batch has reads, which are validated even after a rollback.
+  private boolean isSendingReads;
+
   /// No later batch has writes that count.
   private long lastWritingBatch = -1;
 
@@ -102,6 +105,30 @@ final class Stages {
       lastWritingBatch = batch - 1;
       enqueue(new Undo(batch));
     }
+  }
+
+  /// Fails all that waits, and stops sending the holds and writes of a batch and all later ones,
+  /// since they may be waiting for locks (rule L74). The caller must then undo those batches.
+  void withdrawFrom(long batch) {
+    List<Step> before = List.copyOf(steps);
+    steps.removeIf(
+        step ->
+            step instanceof Waiter
+                || (step instanceof Batch(long number, StageContent content)
+                    && number >= batch
+                    && content.reads().isEmpty()));
+    if (sending >= batch && !isSendingReads) {
+      moved = StageContent.NONE;
+      List.copyOf(all()).forEach(Stage::withdraw);
+    }
+    timers.cancel(confirmation);
+    confirmation = Timers.Timer.NONE;
+    for (Step step : before) {
+      if (step instanceof Waiter waiter) {
+        waiter.whenFailed().accept(new InvalidRequest("the operation was rolled back"));
+      }
+    }
+    advance();
   }
 
   /// Runs an action once everything so far is stored, and no lease can have lapsed (rule L64).
@@ -254,6 +281,7 @@ final class Stages {
     switch (step) {
       case Batch(long number, StageContent content) -> {
         sending = number;
+        isSendingReads = !content.reads().isEmpty();
         moves = 0;
         divide(content);
       }

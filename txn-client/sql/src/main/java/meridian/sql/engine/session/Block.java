@@ -356,7 +356,7 @@ final class Block {
     }
     if (!beganReadOnly) {
       Transaction.Mark mark = tx.mark();
-      undos.add(() -> tx.undoTo(mark));
+      undos.add(() -> tx.abandonSince(mark));
     }
     // A serializable transaction validates even the reads that it has rolled back, so it still
     // needs their locks.
