@@ -25,6 +25,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Loops;
+import meridian.model.StageAnswer;
 import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.Value;
@@ -300,6 +301,34 @@ class StagedTransactionTest {
       other.transact(both -> put(both, "2", "d", "s"));
       assertThrows(RetriableException.class, () -> tx.get(key("s")));
     }
+  }
+
+  /// A range deletion and the single writes that follow it are separate batches.
+  @Test
+  void aBatchWaitsUntilTheEarlierOnesAreStored() {
+    List<String> events = new ArrayList<>();
+    client.editRequests(
+        request -> {
+          if (request instanceof ClientMessage.ToStage m
+              && m.request() instanceof StageRequest.Append block) {
+            events.add("sent " + block.number());
+          }
+          return request;
+        });
+    client.editReplies(
+        reply -> {
+          if (reply instanceof ClientMessage.FromStage m
+              && m.answer() instanceof StageAnswer.Stored stored) {
+            events.add("stored " + stored.receipt().blocks());
+          }
+          return reply;
+        });
+    try (OpenTransaction tx = db.begin()) {
+      tx.deleteRange(KeyRange.of(key("a"), key("e")));
+      put(tx, "1", "a", "b", "c");
+    }
+    assertEquals(
+        List.of("sent 1", "stored 1", "sent 2"), events.stream().distinct().limit(3).toList());
   }
 
   @Test
