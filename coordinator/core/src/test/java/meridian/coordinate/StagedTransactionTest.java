@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.client.Database;
 import meridian.client.OpenTransaction;
@@ -23,6 +25,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Loops;
+import meridian.model.StageAnswer;
 import meridian.model.StageRequest;
 import meridian.model.Timestamp;
 import meridian.model.Value;
@@ -30,6 +33,7 @@ import meridian.model.Write;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /// Transactions of a client whose buffer has room for two keys.
 @Tag("slow")
@@ -163,6 +167,89 @@ class StagedTransactionTest {
   }
 
   @Test
+  void aRollbackEndsTheWaitOfAnInterruptedScan() {
+    assertRollbackEndsWait(StagedTransactionTest::contents);
+  }
+
+  @Test
+  void aRollbackEndsTheWaitOfInterruptedWrites() {
+    assertRollbackEndsWait(tx -> put(tx, "lost", "i", "a", "s", "b", "t", "c", "u", "v", "w", "x"));
+  }
+
+  private void assertRollbackEndsWait(Consumer<Transaction> blocked) {
+    try (OpenTransaction tx = db.begin(Duration.ofSeconds(40))) {
+      put(tx, "1", "e", "f", "g", "h");
+      OpenTransaction holder = lockFirstLetters();
+      Transaction.Mark mark = tx.mark();
+      assertInterrupted(() -> blocked.accept(tx));
+
+      tx.abandonSince(mark);
+
+      put(tx, "1", "j", "k", "s");
+      tx.commit();
+      holder.commit();
+    }
+    assertEquals(
+        "a=2 b=2 c=2 d=2 e=1 f=1 g=1 h=1 j=1 k=1 s=1",
+        other.transact(StagedTransactionTest::contents));
+  }
+
+  @Test
+  void aRangeWhoseHoldWasWithdrawnIsHeldAgain() {
+    try (OpenTransaction tx = db.begin(Duration.ofSeconds(40))) {
+      put(tx, "1", "e", "f", "g");
+      OpenTransaction holder = lockFirstLetters();
+      Transaction.Mark mark = tx.mark();
+      var early = KeyRange.of(key("a"), key("e"));
+      assertInterrupted(() -> tx.scan(early).list());
+      tx.abandonSince(mark);
+      cluster.pass(1_000);
+      holder.rollback();
+      cluster.pass(1_000);
+
+      assertEquals(List.of(), tx.scan(early).list());
+
+      assertThrows(RetriableException.class, () -> other.put(key("b"), Value.EMPTY));
+    }
+  }
+
+  @Test
+  void aRollbackDoesNotWithdrawReads() {
+    try (OpenTransaction tx = db.begin(Duration.ofSeconds(40))) {
+      assertEquals(Optional.empty(), tx.get(key("a")));
+      OpenTransaction holder = lockFirstLetters();
+      Transaction.Mark mark = tx.mark();
+      assertInterrupted(() -> put(tx, "lost", "e", "f", "g"));
+      tx.abandonSince(mark);
+      put(tx, "1", "h");
+
+      holder.commit();
+
+      assertThrows(RetriableException.class, tx::commit);
+    }
+  }
+
+  /// Returns a younger transaction with stages, for whose keys older ones wait (rule L44).
+  private OpenTransaction lockFirstLetters() {
+    cluster.pass(500);
+    OpenTransaction holder =
+        cluster.connect(SERVERS.getFirst(), 2).database().begin(Duration.ofSeconds(50));
+    put(holder, "2", "a", "b", "c", "d");
+    cluster.pass(500);
+    return holder;
+  }
+
+  /// Leaves an operation's wait after two seconds, as an interrupted thread does.
+  private void assertInterrupted(Executable blocked) {
+    cluster.after(
+        2_000_000,
+        () -> {
+          throw new CancellationException();
+        });
+    assertThrows(CancellationException.class, blocked);
+  }
+
+  @Test
   void retriesBehindAnOlderStageEndAtTheTimeout() {
     Database older = cluster.connect(SERVERS.getFirst(), 2).database();
     put(older.begin(Duration.ofSeconds(50)), "2", "a", "b", "c", "d");
@@ -214,6 +301,34 @@ class StagedTransactionTest {
       other.transact(both -> put(both, "2", "d", "s"));
       assertThrows(RetriableException.class, () -> tx.get(key("s")));
     }
+  }
+
+  /// A range deletion and the single writes that follow it are separate batches.
+  @Test
+  void aBatchWaitsUntilTheEarlierOnesAreStored() {
+    List<String> events = new ArrayList<>();
+    client.editRequests(
+        request -> {
+          if (request instanceof ClientMessage.ToStage m
+              && m.request() instanceof StageRequest.Append block) {
+            events.add("sent " + block.number());
+          }
+          return request;
+        });
+    client.editReplies(
+        reply -> {
+          if (reply instanceof ClientMessage.FromStage m
+              && m.answer() instanceof StageAnswer.Stored stored) {
+            events.add("stored " + stored.receipt().blocks());
+          }
+          return reply;
+        });
+    try (OpenTransaction tx = db.begin()) {
+      tx.deleteRange(KeyRange.of(key("a"), key("e")));
+      put(tx, "1", "a", "b", "c");
+    }
+    assertEquals(
+        List.of("sent 1", "stored 1", "sent 2"), events.stream().distinct().limit(3).toList());
   }
 
   @Test
@@ -370,6 +485,41 @@ class StagedTransactionTest {
     early.editReplies(reply -> reply);
     early.database().transact(tx -> put(tx, large, names));
     assertEquals(names.length, other.scan(LETTERS).count());
+  }
+
+  @Test
+  void aFederationKeepsTheLimitsAndSaysSo() {
+    VirtualCluster.Client member = cluster.connect(SERVERS.getFirst());
+    member.editReplies(reply -> reply instanceof ClientMessage.Welcome m ? ofFederation(m) : reply);
+    Database federation = member.database();
+    cluster.pass(100);
+    String large = "x".repeat(Limits.TXN_BYTES_MAX / 10);
+    String[] names = "a b c d e f g h s t u".split(" ", -1);
+
+    var refused =
+        assertThrows(
+            PermanentException.class, () -> federation.transact(tx -> put(tx, large, names)));
+
+    assertTrue(refused.isTransactionTooLarge());
+    assertTrue(refused.toString().contains("a federation has no larger"), refused.toString());
+    assertFalse(hasStages());
+  }
+
+  private static ClientMessage.Welcome ofFederation(ClientMessage.Welcome m) {
+    return new ClientMessage.Welcome(
+        m.id(),
+        m.clock(),
+        m.region(),
+        m.mapEpoch(),
+        m.runsPrograms(),
+        m.user(),
+        m.isLearner(),
+        m.hints(),
+        /* organization= */ 1,
+        /* knowsTurns= */ false,
+        m.epoch(),
+        m.isCutOff(),
+        m.clusterVersion());
   }
 
   private boolean hasStages() {
