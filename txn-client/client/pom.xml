@@ -93,6 +93,7 @@
                 <include>meridian/client/**</include>
                 <include>meridian/fuzz/**</include>
                 <include>meridian/program/**</include>
+                <include>meridian/revision/**</include>
                 <include>meridian/txn/**</include>
               </includes>
             </configuration>

@@ -1,5 +1,6 @@
 package meridian.shard;
 
+import static java.util.Objects.requireNonNull;
 import static meridian.shard.TransferFixture.A;
 import static meridian.shard.TransferFixture.B;
 import static meridian.shard.TransferFixture.C;
@@ -20,6 +21,7 @@ import meridian.paxos.PaxosMessage;
 import meridian.paxos.Replica;
 import meridian.state.ShardState;
 import meridian.storage.LogWrite;
+import meridian.storage.RecoveredLog;
 import meridian.storage.StateFlush;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +86,10 @@ class ForgottenMembersTest {
     assertFalse(hasReplica(C));
     fixture.restart(C);
     assertFalse(hasReplica(C));
+    // A promise without its configuration would pass for that of a member that may still vote (N6).
+    RecoveredLog stored = requireNonNull(fixture.machines.get(C).log.recovered().get(SHARD));
+    assertFalse(stored.isPromiseAhead());
+    assertFalse(stored.configuration().orElseThrow().isMember(C));
   }
 
   /// C never hears that it is to leave, and its empty disk is no part of the present majority.

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
 
 /// Runs tests or random simulations against a mutant to see whether they detect it.
 final class MutantHunt {
@@ -133,12 +135,10 @@ final class MutantHunt {
     var folders = new ArrayList<Path>();
     try {
       try {
-        for (Field field : test.getClass().getDeclaredFields()) {
-          if (field.isAnnotationPresent(TempDir.class)) {
-            folders.add(Files.createTempDirectory("mutant"));
-            field.setAccessible(true);
-            field.set(test, folders.getLast());
-          }
+        for (Field field : AnnotationSupport.findAnnotatedFields(test.getClass(), TempDir.class)) {
+          folders.add(Files.createTempDirectory("mutant"));
+          field.setAccessible(true);
+          field.set(test, folders.getLast());
         }
         invokeAll(BeforeAll.class, test, folders);
         try {
@@ -168,15 +168,17 @@ final class MutantHunt {
   /// @param folders receives the temporary directories that the methods take as parameters
   private static void invokeAll(Class<? extends Annotation> kind, Object test, List<Path> folders)
       throws ReflectiveOperationException, IOException {
-    for (Method method : test.getClass().getDeclaredMethods()) {
-      if (method.isAnnotationPresent(kind)) {
-        int first = folders.size();
-        for (int i = 0; i < method.getParameterCount(); i++) {
-          folders.add(Files.createTempDirectory("mutant"));
-        }
-        method.setAccessible(true);
-        method.invoke(test, folders.subList(first, folders.size()).toArray());
+    HierarchyTraversalMode order =
+        kind.equals(BeforeAll.class) || kind.equals(BeforeEach.class)
+            ? HierarchyTraversalMode.TOP_DOWN
+            : HierarchyTraversalMode.BOTTOM_UP;
+    for (Method method : AnnotationSupport.findAnnotatedMethods(test.getClass(), kind, order)) {
+      int first = folders.size();
+      for (int i = 0; i < method.getParameterCount(); i++) {
+        folders.add(Files.createTempDirectory("mutant"));
       }
+      method.setAccessible(true);
+      method.invoke(test, folders.subList(first, folders.size()).toArray());
     }
   }
 
