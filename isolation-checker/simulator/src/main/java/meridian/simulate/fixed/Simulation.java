@@ -232,9 +232,9 @@ public final class Simulation {
   /// claim for 35 s, so such a run is several times as long.
   private static final long COLLECTION_CHECK_EVERY = 10 * APPLICATIONS_EVERY;
 
-  /// One seed of the groups workload in this many may have a fast path. A vote that is requested on
-  /// that path joins no group (rule E6), so such a run has few groups.
-  private static final long FAST_GROUPS_EVERY = 8;
+  /// Of this many seeds of the groups workload, one may have a fast path, and another an unfinished
+  /// upgrade. Their votes join no group (rules E6 and G9), so such runs have few groups.
+  private static final long FEW_GROUPS_EVERY = 12;
 
   /// The time limit for scrubbing all keys.
   private static final long SCRUB_AT_MOST = 600 * SECONDS;
@@ -340,7 +340,7 @@ public final class Simulation {
     }
     if (options.workload().equals(Options.GROUPS)) {
       drawn = SwarmPlans.withCrowd(drawn);
-      if (options.electors().isEmpty() && options.seed() % FAST_GROUPS_EVERY != 0) {
+      if (options.electors().isEmpty() && options.seed() % FEW_GROUPS_EVERY != 0) {
         drawn = drawn.with(drawn.tuning().withFastPath(FastPathSettings.OFF));
       }
     }
@@ -434,11 +434,16 @@ public final class Simulation {
       return List.of(new EtcdWorkload(plan.thinkMicrosMax(), false));
     }
     if (name.equals(Options.GROUPS)) {
+      // Those with few conflicts are listed more often, since a waiting vote stays out of its
+      // group.
       return List.of(
           RegisterWorkload.sparse(),
-          new ChurnWorkload(),
-          new BankWorkload(),
+          RegisterWorkload.sparse(),
+          RegisterWorkload.sparse(),
           BankWorkload.ofPrograms(),
+          BankWorkload.ofPrograms(),
+          new BankWorkload(),
+          new ChurnWorkload(),
           new ExpiryWorkload());
     }
     if (name.equals(SingleKeyWorkload.NAME)) {
@@ -854,9 +859,12 @@ public final class Simulation {
     throw new SimulationFailed(options.seed(), what, options.command(), new AssertionError(what));
   }
 
-  /// The schema of the SQL workload and the lanes of etcd's API need an upgraded cluster.
+  /// Groups of votes, the schema of the SQL workload and the lanes of etcd's API need an upgraded
+  /// cluster.
   private static ClusterProfile profile(Options options, SeededRandom chance) {
-    return List.of(SqlWorkload.NAME, EtcdWorkload.NAME).contains(options.workload())
+    boolean needsGroups =
+        options.workload().equals(Options.GROUPS) && options.seed() % FEW_GROUPS_EVERY != 6;
+    return needsGroups || List.of(SqlWorkload.NAME, EtcdWorkload.NAME).contains(options.workload())
         ? ClusterProfile.CURRENT
         : ClusterProfile.draw(chance);
   }
