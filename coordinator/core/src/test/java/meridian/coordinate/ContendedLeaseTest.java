@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import meridian.client.Database;
@@ -19,7 +20,9 @@ import meridian.model.KeyRange;
 import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.txn.Attempt;
+import meridian.txn.ClientMessage;
 import meridian.txn.ExpiredLeaseScanner;
 import meridian.txn.TxnBody;
 import meridian.txn.TxnOptions;
@@ -133,6 +136,37 @@ class ContendedLeaseTest {
             .isWithdrawal());
   }
 
+  @Test
+  void aShardThatFailsWhileItsKeysAreDeletedHoldsNoLock() {
+    Key lock = Key.utf8("x-lock");
+    try (Database holder = cluster.connect(SERVERS.getFirst()).database()) {
+      Lease lease = holder.leases().grant(Duration.ofMillis(TTL_MILLIS));
+      assertTrue(holder.tryLock(lock, lease).isPresent());
+      holder.put(key(0), Value.EMPTY, lease);
+    }
+    var hasFailed = new AtomicBoolean();
+    startReaper()
+        .editRequests(
+            request -> {
+              if (request instanceof ClientMessage.Commit commit
+                  && commit.writes().stream().map(Write::key).anyMatch(key(0)::equals)
+                  && !hasFailed.getAndSet(true)) {
+                cluster.cutOffLow(true);
+              }
+              return request;
+            });
+    cluster.pass(TTL_MILLIS + 2_000 + COMMIT_MILLIS);
+    assertEquals(1, leasedKeys());
+    Lease next = db.leases().grant(Duration.ofMillis(TTL_MILLIS));
+    assertTrue(hasFailed.get());
+    assertTrue(db.tryLock(lock, next).isPresent());
+
+    cluster.cutOffLow(false);
+    cluster.pass(15_000);
+    assertEquals(0, leasedKeys());
+    assertTrue(db.get(lock).isPresent());
+  }
+
   private void assertEndsDespite(Consumer<Attempt> write) {
     long expiry = dieWith(900);
     keepWriting(write);
@@ -154,11 +188,12 @@ class ContendedLeaseTest {
             writer.step(session -> session.transact(TxnOptions.within(1_000_000), body, _ -> {})));
   }
 
-  private void startReaper() {
+  private VirtualCluster.Client startReaper() {
     VirtualCluster.Client reaper = cluster.connect(SERVERS.get(1));
     cluster.every(
         250,
         () -> reaper.step(session -> ExpiredLeaseScanner.pass(session, KeyRange.ALL, _ -> {})));
+    return reaper;
   }
 
   /// Takes the lock and writes `keys` keys under one lease, then crashes the holder. Returns the

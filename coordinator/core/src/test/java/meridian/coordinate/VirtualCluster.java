@@ -20,6 +20,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.SessionHost;
+import meridian.commit.ParticipantMessage;
 import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.model.ChangeFeed;
 import meridian.model.Key;
@@ -88,6 +89,7 @@ final class VirtualCluster {
   private final List<ChangeFeed> feeds = new ArrayList<>();
   private long micros = 1;
   private long numbers;
+  private boolean isLowCutOff;
 
   VirtualCluster() {
     SERVERS.forEach(id -> servers.put(id, start(id)));
@@ -184,6 +186,11 @@ final class VirtualCluster {
     return feeds.getLast().position();
   }
 
+  /// Sets whether [#LOW] loses all requests of coordinators.
+  void cutOffLow(boolean isCutOff) {
+    isLowCutOff = isCutOff;
+  }
+
   void planSplit(Key at) {
     ShardMap map =
         LAYOUT
@@ -242,6 +249,9 @@ final class VirtualCluster {
   }
 
   private void deliver(NodeId to, Input.Deliver input) {
+    if (isLowCutOff && input.message() instanceof ParticipantMessage m && m.shard().equals(LOW)) {
+      return;
+    }
     Client client = clients.get(to);
     if (client != null) {
       after(

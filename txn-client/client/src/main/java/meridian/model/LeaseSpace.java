@@ -55,6 +55,11 @@ public final class LeaseSpace {
         attachments(lease).start(), UserSpace.LEASED_KEYS.key(lease.owner(), lease.number(), end));
   }
 
+  /// Returns the attachment rows of a lease that follow [#lockAttachments].
+  public static KeyRange keyAttachments(LeaseId lease) {
+    return new KeyRange(lockAttachments(lease).end().orElseThrow(), attachments(lease).end());
+  }
+
   /// Returns the key of the row that attaches a lock or queue entry to a lease. Eight zero bytes
   /// precede the hash, so that these rows sort before other attachments.
   public static Key lockAttachment(LeaseId lease, Key key) {

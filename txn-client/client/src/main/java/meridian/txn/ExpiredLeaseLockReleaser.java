@@ -8,17 +8,19 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
 
 /// Releases the locks of expired leases that [ExpiredLeaseRevoker] has not ended in time (rule X7).
 /// Deleting a lease's other keys can take long if they are numerous, contended or unavailable, and
 /// must not delay a client that is waiting to take over one of its locks.
 final class ExpiredLeaseLockReleaser {
   /// How long to wait before releasing an expired lease's locks separately. Until then, they are
-  /// deleted only in one transaction with the lease's other keys.
+  /// deleted only after the lease's other keys, so that the next holder finds none of those.
   private static final long GRACE_MICROS = 900_000;
 
   private static final long RETRY_MICROS = 5_000_000;
   private static final TxnOptions UNLOCKING = TxnOptions.within(RETRY_MICROS);
+  private static final TxnOptions SEARCHING = UNLOCKING.reading(TxnOptions.Reads.NEAREST);
 
   /// The maximum number of concurrent transactions that hold rows in memory. A transaction up to
   /// [#SMALL_BYTES] is not counted while it commits.
@@ -79,15 +81,30 @@ final class ExpiredLeaseLockReleaser {
     dueMicros.put(lease, session.keepAlives().nowMicros() + RETRY_MICROS);
     running.add(lease);
     readers.add(lease);
-    AsyncSteps.<Boolean>transact(
+    // Most leases have no lock. Asking the nearest replica keeps thousands of them from delaying
+    // one that has by a round trip to the leader each.
+    AsyncSteps.<List<Entry>>transact(
         session,
-        UNLOCKING,
-        (attempt, then) -> unlock(attempt, lease, then),
-        any -> {
-          running.remove(lease);
-          readers.remove(lease);
-          proceed();
+        SEARCHING,
+        (attempt, then) ->
+            attempt.rows(attempt.scan(LeaseSpace.lockAttachments(lease), 1, false), then),
+        locks -> {
+          if (locks.filter(List::isEmpty).isPresent()) {
+            finish(lease);
+          } else {
+            AsyncSteps.<Boolean>transact(
+                session,
+                UNLOCKING,
+                (attempt, then) -> unlock(attempt, lease, then),
+                _ -> finish(lease));
+          }
         });
+  }
+
+  private void finish(LeaseId lease) {
+    running.remove(lease);
+    readers.remove(lease);
+    proceed();
   }
 
   private void unlock(Attempt attempt, LeaseId lease, Consumer<CallbackResult<Boolean>> then) {

@@ -9,11 +9,12 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import meridian.model.LeaseId;
+import meridian.txn.LeaseOperations.Rest;
 
 /// Revokes, in the background, the expired leases that [ExpiredLeaseScanner] has found, so that
 /// their keys are not left behind (rule X7).
 ///
-/// Each lease gets its own transaction. A shard failure during a commit leaves all of the
+/// Each lease gets its own transactions. A shard failure during a commit leaves all of the
 /// transaction's keys locked, so a shared transaction would block unrelated leases. A
 /// [LeaseShardAvailabilityProbe] first checks that the shards respond. A failed revocation is
 /// retried when a scan finds the lease again. Retries have a separate queue, so that they do not
@@ -182,28 +183,28 @@ final class ExpiredLeaseRevoker {
       void start() {
         ends++;
         readers++;
-        AsyncSteps.<Boolean>transact(
+        AsyncSteps.<Rest>transact(
             session,
             mayRetry ? ENDING : ENDING.atMost(1),
             this::run,
-            hasKeys -> {
+            rest -> {
               ends--;
-              hasKeys.ifPresentOrElse(this::onCommit, this::onFailure);
+              rest.ifPresentOrElse(this::onCommit, this::onFailure);
               stopReading();
             });
       }
 
-      private void run(Attempt attempt, Consumer<CallbackResult<Boolean>> then) {
+      private void run(Attempt attempt, Consumer<CallbackResult<Rest>> then) {
         LeaseOperations.endIfExpired(
             attempt,
             lease,
             failures(lease) > 1 ? KEYS_PER_CONTENDED_END : LeaseOperations.KEYS_PER_END,
             AsyncSteps.then(
                 then,
-                hasKeys -> {
+                rest -> {
                   long bytes =
                       attempt.buffer().bytesRead() + attempt.buffer().approximateSizeBytes();
-                  then.accept(new CallbackResult.Ok<>(hasKeys));
+                  then.accept(new CallbackResult.Ok<>(rest));
                   if (!mayRetry && bytes <= SMALL_BYTES) {
                     stopReading();
                   }
@@ -218,13 +219,16 @@ final class ExpiredLeaseRevoker {
         proceed();
       }
 
-      private void onCommit(boolean hasKeys) {
-        if (hasKeys) {
-          unprobed.addLast(lease);
-        } else {
-          inProgress.remove(lease);
-          failed.remove(lease);
-          overdue.ended(lease);
+      private void onCommit(Rest rest) {
+        switch (rest) {
+          // The probe still holds. Another would let the lease's locks go before its keys.
+          case ALL_KEYS -> ready.addFirst(lease);
+          case SOME_KEYS -> unprobed.addLast(lease);
+          case NOTHING -> {
+            inProgress.remove(lease);
+            failed.remove(lease);
+            overdue.ended(lease);
+          }
         }
       }
 

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
@@ -28,6 +29,14 @@ public final class LeaseOperations {
   private static final long READ_BYTES_MAX = 8L * 1024 * 1024;
 
   private static final Value ENDING = Value.number(0);
+
+  /// What a step of [#endIfExpired] has left to do.
+  public enum Rest {
+    NOTHING,
+    SOME_KEYS,
+    /// The step has only marked the lease as ended.
+    ALL_KEYS
+  }
 
   private LeaseOperations() {}
 
@@ -135,43 +144,108 @@ public final class LeaseOperations {
     attempt.delete(LeaseSpace.lockAttachment(lease, key));
   }
 
-  /// Does the same as [#end], unless the lease is kept alive.
+  /// Takes the next step in ending a lease, unless it is kept alive.
+  ///
+  /// If a shard fails during a commit, all that the transaction has touched stays locked until the
+  /// shard returns. A lease with both locks and other keys therefore takes three steps: it is
+  /// marked as ended, then loses the other keys, and then its locks. The second step writes nothing
+  /// that [#unlockIfExpired] reads, and reads nothing that it writes (rule X7).
   public static void endIfExpired(
-      Attempt attempt, LeaseId lease, int keysMax, Consumer<CallbackResult<Boolean>> done) {
-    ifExpired(attempt, lease, done, () -> end(attempt, lease, keysMax, done));
+      Attempt attempt, LeaseId lease, int keysMax, Consumer<CallbackResult<Rest>> done) {
+    ifExpired(
+        attempt,
+        lease,
+        asRest(done),
+        isEnded -> {
+          if (isEnded) {
+            continueEnding(attempt, lease, keysMax, done);
+          } else {
+            beginEnding(attempt, lease, keysMax, done);
+          }
+        });
+  }
+
+  private static void beginEnding(
+      Attempt attempt, LeaseId lease, int keysMax, Consumer<CallbackResult<Rest>> done) {
+    KeyRange locks = LeaseSpace.lockAttachments(lease);
+    attempt.rows(
+        attempt.scan(LeaseSpace.attachments(lease), keysMax + 1, false),
+        AsyncSteps.then(
+            done,
+            rows -> {
+              long lockRows = rows.stream().map(Entry::key).filter(locks::contains).count();
+              if (0 < lockRows && lockRows < rows.size()) {
+                markEnded(attempt, lease, true);
+                done.accept(new CallbackResult.Ok<>(Rest.ALL_KEYS));
+              } else {
+                endWith(attempt, lease, rows, keysMax, asRest(done));
+              }
+            }));
+  }
+
+  private static void continueEnding(
+      Attempt attempt, LeaseId lease, int keysMax, Consumer<CallbackResult<Rest>> done) {
+    attempt.rows(
+        attempt.scan(LeaseSpace.keyAttachments(lease), keysMax, false),
+        AsyncSteps.then(
+            done,
+            rows -> {
+              if (rows.isEmpty()) {
+                end(attempt, lease, keysMax, asRest(done));
+              } else {
+                detach(attempt, lease, rows, answering(Rest.SOME_KEYS, done));
+              }
+            }));
+  }
+
+  private static Consumer<CallbackResult<Boolean>> asRest(Consumer<CallbackResult<Rest>> done) {
+    return AsyncSteps.then(
+        done,
+        hasKeys -> done.accept(new CallbackResult.Ok<>(hasKeys ? Rest.SOME_KEYS : Rest.NOTHING)));
   }
 
   /// Ends an expired lease that has locks, but deletes only the locks. Reports whether it had any.
   static void unlockIfExpired(
       Attempt attempt, LeaseId lease, Consumer<CallbackResult<Boolean>> done) {
-    Scan locks = attempt.scan(LeaseSpace.lockAttachments(lease), KEYS_PER_END, false);
-    Consumer<List<Entry>> unlock =
-        rows -> {
-          if (rows.isEmpty()) {
-            done.accept(new CallbackResult.Ok<>(false));
-          } else {
-            markEnded(attempt, lease, true);
-            detach(
-                attempt,
-                lease,
-                rows,
-                AsyncSteps.then(done, any -> done.accept(new CallbackResult.Ok<>(true))));
-          }
-        };
-    ifExpired(attempt, lease, done, () -> attempt.rows(locks, AsyncSteps.then(done, unlock)));
+    ifExpired(
+        attempt,
+        lease,
+        done,
+        isEnded ->
+            attempt.rows(
+                attempt.scan(LeaseSpace.lockAttachments(lease), KEYS_PER_END, false),
+                AsyncSteps.then(
+                    done,
+                    rows -> {
+                      // A repeated mark would wait for a commit that deletes the other keys.
+                      if (!isEnded && !rows.isEmpty()) {
+                        markEnded(attempt, lease, true);
+                      }
+                      detach(attempt, lease, rows, answering(!rows.isEmpty(), done));
+                    })));
   }
 
+  private static <T> Consumer<CallbackResult<Boolean>> answering(
+      T answer, Consumer<CallbackResult<T>> done) {
+    return AsyncSteps.then(done, _ -> done.accept(new CallbackResult.Ok<>(answer)));
+  }
+
+  /// @param next is told whether the lease has already ended, so that no renewal can save it
   private static void ifExpired(
-      Attempt attempt, LeaseId lease, Consumer<CallbackResult<Boolean>> done, Runnable next) {
-    attempt.get(
-        LeaseSpace.keepAlive(lease),
+      Attempt attempt,
+      LeaseId lease,
+      Consumer<CallbackResult<Boolean>> done,
+      Consumer<Boolean> next) {
+    attempt.getAll(
+        List.of(LeaseSpace.keepAlive(lease), LeaseSpace.state(lease)),
         AsyncSteps.then(
             done,
-            keepAlive -> {
+            rows -> {
+              Optional<Entry> keepAlive = rows.getFirst();
               if (keepAlive.isPresent()) {
                 done.accept(new CallbackResult.Ok<>(false));
               } else {
-                next.run();
+                next.accept(ttlMillis(rows.getLast()).isEmpty());
               }
             }));
   }
@@ -182,23 +256,26 @@ public final class LeaseOperations {
   public static void end(
       Attempt attempt, LeaseId lease, int keysMax, Consumer<CallbackResult<Boolean>> done) {
     Scan scan = attempt.scan(LeaseSpace.attachments(lease), keysMax + 1, false);
-    attempt.rows(
-        scan,
+    attempt.rows(scan, AsyncSteps.then(done, rows -> endWith(attempt, lease, rows, keysMax, done)));
+  }
+
+  /// @param rows the lease's attachment rows, up to one more than `keysMax`
+  private static void endWith(
+      Attempt attempt,
+      LeaseId lease,
+      List<Entry> rows,
+      int keysMax,
+      Consumer<CallbackResult<Boolean>> done) {
+    detach(
+        attempt,
+        lease,
+        rows.subList(0, Math.min(keysMax, rows.size())),
         AsyncSteps.then(
             done,
-            rows -> {
-              List<Entry> some = rows.subList(0, Math.min(keysMax, rows.size()));
-              detach(
-                  attempt,
-                  lease,
-                  some,
-                  AsyncSteps.then(
-                      done,
-                      isAll -> {
-                        boolean hasMore = !isAll || rows.size() > keysMax;
-                        markEnded(attempt, lease, hasMore);
-                        done.accept(new CallbackResult.Ok<>(hasMore));
-                      }));
+            isAll -> {
+              boolean hasMore = !isAll || rows.size() > keysMax;
+              markEnded(attempt, lease, hasMore);
+              done.accept(new CallbackResult.Ok<>(hasMore));
             }));
   }
 

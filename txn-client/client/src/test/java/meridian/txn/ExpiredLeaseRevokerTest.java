@@ -137,6 +137,26 @@ class ExpiredLeaseRevokerTest extends SessionFixture {
     assertEquals(Optional.empty(), ExpiredLeaseScanner.takeFailure(session));
   }
 
+  @Test
+  void leasesWithoutLocksCostTheLockReleaserNoRequestToALeader() {
+    List<LeaseId> leases = expired(50, A);
+    List<ClientMessage.Request> requests = new ArrayList<>();
+    world.ignore(request -> !requests.add(request));
+    var releaser = new ExpiredLeaseLockReleaser(session);
+    for (int pass = 0; pass < 2; pass++) {
+      session.tick(world.nowMicros());
+      releaser.found(leases);
+      world.run(SECOND);
+    }
+    assertEquals(leases.size(), requests.size());
+    assertTrue(
+        requests.stream()
+            .allMatch(
+                request ->
+                    request instanceof ClientMessage.Read read
+                        && read.mode() == Reading.Mode.NEAREST));
+  }
+
   /// A stale list could omit an unavailable key, whose deletion would then block the lease's locks.
   @Test
   void aProbeDoesNotRelyOnAStaleReplica() {

@@ -95,7 +95,7 @@ public final class LockWorkload implements Workload {
   }
 
   private static Script reap(LeaseId lease, int keysMax) {
-    return new Operation<Boolean>(
+    return new Operation<LeaseOperations.Rest>(
         (attempt, done) -> LeaseOperations.endIfExpired(attempt, lease, keysMax, done));
   }
 
