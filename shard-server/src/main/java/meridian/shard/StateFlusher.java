@@ -11,6 +11,7 @@ import meridian.model.Invariant;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.paxos.Log;
@@ -218,6 +219,12 @@ final class StateFlusher {
     flushBegunMicros = now.monotonicMicros();
     flushingEntryBytes = freshEntryBytes;
     freshEntryBytes = 0;
+    KeyRange keys = shardState().ownership().keys().orElseGet(owner.group()::keys);
+    versions()
+        .journal()
+        .retainForFeed(
+            !shardState().shard().equals(ShardId.DIRECTORY)
+                && layout.protectedTimestamps().hasLaggingFeed(keys));
     StateFlush flush = chains.addTo(versions().flush(shardState().tables()));
     if (hasObsoleteStageRows) {
       trimmed.addAll(shardState().stages().obsoleteKeys(shardState().slot()));

@@ -15,8 +15,9 @@ import meridian.storage.StateFlush;
 import meridian.storage.StateReader;
 
 /// Finds the keys that changed since a timestamp without scanning the shard (rule W19). While a
-/// watch lags, each flush stores a list of its keys, and the journal remembers the timestamps that
-/// each list spans. The journal is volatile; a watch scans for changes that it does not cover.
+/// watch or a feed lags, each flush stores a list of its keys, and the journal remembers the
+/// timestamps that each list spans. The journal is volatile; a watch scans for changes that it does
+/// not cover.
 public final class ChangeJournal {
   /// Reads a list of keys.
   public interface Pages {
@@ -78,6 +79,7 @@ public final class ChangeJournal {
   private Timestamp completeAfter;
 
   private int readers;
+  private boolean hasLaggingFeed;
 
   /// Creates a journal that covers the versions after `flushedTsMax`.
   ///
@@ -97,6 +99,11 @@ public final class ChangeJournal {
 
   public void release() {
     readers--;
+  }
+
+  /// Sets whether flushes list their keys for a feed, whose absent reader cannot call [#retain].
+  public void retainForFeed(boolean isLagging) {
+    hasLaggingFeed = isLagging;
   }
 
   /// Returns the journal's entries (one per flush) that have versions at or after a timestamp,
@@ -135,7 +142,7 @@ public final class ChangeJournal {
   StateFlush rotate(StateFlush flush, Timestamp tsMax, UnflushedVersions nextKeys) {
     Generation ended = fresh;
     ended.slot = flush.tables().slot();
-    ended.isListed = readers > 0 && completeAfter.isBefore(Timestamp.MAX);
+    ended.isListed = (readers > 0 || hasLaggingFeed) && completeAfter.isBefore(Timestamp.MAX);
     flushing = Optional.of(ended);
     fresh = new Generation(nextKeys);
     if (!ended.isListed) {

@@ -106,6 +106,23 @@ class LaggingFeedTest {
         assertThrows(MeridianException.class, () -> db.get(key(0), then)).errorReason());
   }
 
+  @Test
+  void everyReplicaListsTheKeysThatAnAbsentReaderHasMissed() {
+    assertEquals(0, replicasThatListAPut());
+    cluster.pass(40_000);
+    assertEquals(SERVERS.size(), replicasThatListAPut());
+  }
+
+  private long replicasThatListAPut() {
+    Timestamp put = db.put(key(written++), Value.EMPTY);
+    cluster.pass(12_000);
+    db.put(key(written++), Value.EMPTY);
+    cluster.pass(12_000);
+    return SERVERS.stream()
+        .filter(server -> cluster.state(server).versions().journal().since(put).isPresent())
+        .count();
+  }
+
   private void trimAndAppend(int rounds) {
     for (int round = 0; round < rounds; round++, written += KEYS_PER_ROUND) {
       db.transact(

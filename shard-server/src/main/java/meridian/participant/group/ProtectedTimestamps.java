@@ -22,6 +22,10 @@ public record ProtectedTimestamps(Timestamp asOf, List<ChangeFeed> feeds, boolea
   public static final ProtectedTimestamps UNKNOWN =
       new ProtectedTimestamps(Timestamp.ZERO, List.of(), false);
 
+  /// How far a feed may be behind before it counts as lagging. A reader that keeps up confirms its
+  /// position more often.
+  private static final long LAG_MILLIS = 60_000;
+
   /// Drops the feeds that had expired at `asOf`. The current time is not used, because a reader may
   /// have advanced its feed since the snapshot.
   public ProtectedTimestamps {
@@ -39,6 +43,13 @@ public record ProtectedTimestamps(Timestamp asOf, List<ChangeFeed> feeds, boolea
             .map(ChangeFeed::position)
             .reduce(asOf, Timestamp::min);
     return Timestamp.max(oldest, clock.minusMillis(ChangeFeed.KEEP_MILLIS_MAX));
+  }
+
+  /// Returns whether a feed on some of the keys has a backlog (rule W19).
+  public boolean hasLaggingFeed(KeyRange keys) {
+    return feeds.stream()
+        .filter(feed -> feed.keys().overlaps(keys))
+        .anyMatch(feed -> feed.position().isBefore(asOf.minusMillis(LAG_MILLIS)));
   }
 
   /// Returns a change feed that prevents merging the two shards at a boundary, because it covers

@@ -124,6 +124,21 @@ class ChangeIndexTest {
     assertCatchesUpWithin(1_000);
   }
 
+  /// Without the lists, each hundred changes would take a scan of all keys.
+  @Test
+  void theScatteredBacklogOfAFeedTakesAFewScans() {
+    startAfter(10_000, 100);
+    versions.journal().retainForFeed(true);
+    var random = new SplittableRandom(1);
+    for (int i = 0; i < 4_000; i++) {
+      store(key(random.nextInt(10_000)));
+      if (i % 30 == 0) {
+        flush();
+      }
+    }
+    assertCatchesUpWithin(60_000);
+  }
+
   @Test
   void aMissingListIsReplacedByAScan() {
     startAfter(1_000, 20);
@@ -162,12 +177,16 @@ class ChangeIndexTest {
   }
 
   private void put(Key key) {
+    store(key);
+    index.add(key, ts);
+  }
+
+  private void store(Key key) {
     ts = ts.next();
     var row = new Command.Import.Row(key, ts, Optional.of(Value.EMPTY));
     state.apply(
         new LogEntry(
             state.slot() + 1, Ballot.ZERO, new Command.Import(List.of(row), Timestamp.ZERO)));
-    index.add(key, ts);
     present.add(key);
     expected.add(ChangeCursor.after(ts, key));
   }
