@@ -38,7 +38,7 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
   }
 
   @Override
-  public void afterEach(ExtensionContext context) throws IOException {
+  public void afterEach(ExtensionContext context) throws IOException, InterruptedException {
     if (context.getStore(NAMESPACE).get(PerTestRecording.class) == null) {
       return; // the setup failed, and JUnit reports why
     }

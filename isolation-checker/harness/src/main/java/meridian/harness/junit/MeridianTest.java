@@ -29,8 +29,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// these endpoints in this JVM are recorded too.
 ///
 /// A test fails if its history violates the expected level or a node stops unexpectedly. It is
-/// aborted if the verdict is unknown. If nothing committed, or keys have unrecorded writers, a
-/// warning and the report entry `meridian.not-checked` say so.
+/// aborted if the verdict is unknown, or if a write that the history lacks may explain the
+/// violation. If nothing committed, or keys have unrecorded writers, a warning and the report entry
+/// `meridian.not-checked` say so.
 @Documented
 @Inherited
 @Target(ElementType.TYPE)

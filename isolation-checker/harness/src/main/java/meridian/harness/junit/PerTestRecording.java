@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.checker.Checker;
 import meridian.checker.Level;
@@ -16,6 +18,7 @@ import meridian.checker.Verdict;
 import meridian.checker.format.Recording;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.files.FileTrees;
 import meridian.history.Event;
@@ -30,11 +33,14 @@ import org.opentest4j.TestAbortedException;
 final class PerTestRecording {
   private static final int KEYS_SHOWN = 5;
 
+  private record Finding(Verdict verdict, Supplier<String> explanation) {}
+
   private final SharedTestCluster shared;
   private final Path folder;
   private final Path history;
   private final TestHistory events;
   private final Consumer<String> notChecked;
+  private final StoreChanges changes;
   private final Timestamp emptied;
   private final long emptiedMicros;
   private final long startMicros;
@@ -53,6 +59,7 @@ final class PerTestRecording {
     this.failuresBefore = shared.cluster().failures().size();
     this.events = shared.application().startRecording();
     Optional<Catalog> catalog = shared.nextCatalog();
+    this.changes = new StoreChanges(shared.cleaner());
     shared.empty();
     this.emptied = shared.cleaner().seen();
     this.emptiedMicros = Recorder.nowMicros();
@@ -87,9 +94,19 @@ final class PerTestRecording {
   /// @param expected the checker's options, with the required level, or no level to check each
   ///   transaction's requested one
   /// @param hasFailed whether the test has already failed
-  void end(meridian.checker.Options expected, boolean hasFailed) throws IOException {
-    connections.forEach(Database::close);
-    shared.application().stopRecording();
+  void end(meridian.checker.Options expected, boolean hasFailed)
+      throws IOException, InterruptedException {
+    try (changes) {
+      connections.forEach(Database::close);
+      shared.application().stopRecording();
+      check(expected);
+    }
+    if (!hasFailed) {
+      FileTrees.delete(folder);
+    }
+  }
+
+  private void check(meridian.checker.Options expected) throws IOException, InterruptedException {
     TestHistory.Checkable checkable = events.checkable(emptiedMicros, emptied);
     write(checkable.events(), history);
     requireNoNodeFailures();
@@ -114,9 +131,6 @@ final class PerTestRecording {
     } else if (excluded.isEmpty()) {
       notChecked.accept("no read or write was recorded in a committed transaction");
     }
-    if (!hasFailed) {
-      FileTrees.delete(folder);
-    }
   }
 
   /// Fails if a node has stopped. A node stops itself on an invariant violation, which clients may
@@ -130,40 +144,81 @@ final class PerTestRecording {
   }
 
   private void judge(meridian.checker.Options how, TestHistory.Checkable checkable)
-      throws IOException {
-    Report report = Checker.check(Recording.read(history).history(), how);
-    Optional<Level> expected = how.levels().stream().findFirst();
-    String wanted = expected.map(Level::label).orElse("what each transaction asked for");
-    Verdict verdict =
-        expected
-            .map(report::verdict)
-            .or(report::asked)
-            .orElse(new Verdict.Unknown("no transaction committed"));
-    Supplier<String> explanation =
-        () -> expected.map(report::explain).orElseGet(report::explainAsked);
-    if (verdict instanceof Verdict.Violated
-        && expected.isPresent()
-        && !checkable.weakRequests().isEmpty()) {
-      Report required = exemptingWeakRequests(checkable, expected.get(), how.budget());
-      verdict = required.asked().orElseThrow();
-      explanation = required::explainAsked;
+      throws IOException, InterruptedException {
+    Finding finding = find(how, checkable, history);
+    if (finding.verdict() instanceof Verdict.Violated) {
+      finding = reconsider(finding, how, checkable);
     }
-    switch (verdict) {
-      case Verdict.Holds holds -> {}
-      case Verdict.Violated violated ->
+    String wanted =
+        how.levels().stream()
+            .findFirst()
+            .map(Level::label)
+            .orElse("what each transaction asked for");
+    switch (finding.verdict()) {
+      case Verdict.Holds _ -> {}
+      case Verdict.Violated _ ->
           throw new AssertionFailedError(
-              "the history of this test is not %s: %s%n%s%s%n(%s)"
-                  .formatted(
-                      wanted,
-                      explanation.get(),
-                      expected.isPresent() ? hint(report) : "",
-                      "Unrecorded writers, such as other processes, can also cause this.",
-                      checkCommand()));
+              "the history of this test is not %s: %s%n(%s)"
+                  .formatted(wanted, finding.explanation().get(), checkCommand()));
       case Verdict.Unknown unknown ->
           throw new TestAbortedException(
               "whether the history of this test is %s is unknown: %s (%s)"
                   .formatted(wanted, unknown.reason(), checkCommand()));
     }
+  }
+
+  /// Checks again without what a missing write may explain. If the violation is then gone, the
+  /// verdict is unknown and not a pass, since a store that loses a key looks just the same.
+  private Finding reconsider(
+      Finding violation, meridian.checker.Options how, TestHistory.Checkable checked)
+      throws IOException, InterruptedException {
+    Set<String> unrecorded;
+    try {
+      shared.cluster().repair();
+      unrecorded = changes.keysAfter(emptied, Predicate.not(events.writes()::include));
+    } catch (IOException | MeridianException unreadable) {
+      return new Finding(
+          violation.verdict(),
+          () ->
+              "%s%nUnrecorded writers can also cause this, and the store cannot list them: %s"
+                  .formatted(violation.explanation().get(), unreadable.getMessage()));
+    }
+    TestHistory.Checkable certain = events.beyondDoubt(emptiedMicros, emptied, unrecorded);
+    if (certain.events().equals(checked.events())) {
+      return violation;
+    }
+    Path file = folder.resolve("beyond-doubt.jsonl");
+    write(certain.events(), file);
+    Finding finding = find(how, certain, file);
+    if (finding.verdict() instanceof Verdict.Violated) {
+      return finding;
+    }
+    String reason =
+        "the history lacks writes that may explain a violation: those of an earlier test, which a"
+            + " weak read has seen, or unrecorded ones of %d key(s) %s"
+                .formatted(
+                    unrecorded.size(),
+                    unrecorded.stream().limit(KEYS_SHOWN).map(Names::key).toList());
+    return new Finding(new Verdict.Unknown(reason), () -> reason);
+  }
+
+  /// @param file holds the events of `checkable`
+  private Finding find(meridian.checker.Options how, TestHistory.Checkable checkable, Path file)
+      throws IOException {
+    Report report = Checker.check(Recording.read(file).history(), how);
+    if (how.levels().isEmpty()) {
+      return new Finding(
+          report.asked().orElse(new Verdict.Unknown("no transaction committed")),
+          report::explainAsked);
+    }
+    Level expected = how.levels().iterator().next();
+    Verdict verdict = report.verdict(expected);
+    if (verdict instanceof Verdict.Violated && !checkable.weakRequests().isEmpty()) {
+      Report required = exemptingWeakRequests(checkable, expected, how.budget());
+      return new Finding(
+          required.asked().orElseThrow(), () -> required.explainAsked() + hint(report));
+    }
+    return new Finding(verdict, () -> report.explain(expected) + hint(report));
   }
 
   /// Checks the history at `expected`, except that application transactions that requested less
@@ -172,6 +227,7 @@ final class PerTestRecording {
   private Report exemptingWeakRequests(TestHistory.Checkable checkable, Level expected, long budget)
       throws IOException {
     Path file = folder.resolve("required-levels.jsonl");
+    Files.deleteIfExists(file); // A recorder appends.
     write(checkable.requesting(expected), file);
     var how = new meridian.checker.Options(EnumSet.noneOf(Level.class), true, budget);
     Report report = Checker.check(Recording.read(file).history(), how);
@@ -194,8 +250,9 @@ final class PerTestRecording {
   /// nearest replica.
   private static String hint(Report report) {
     return holdsAsRequested(report)
-        ? "Each transaction and read got the level that it asked for. If that is sufficient, use"
-            + " @MeridianTest(expectAsked = true).%n".formatted()
+        ? System.lineSeparator()
+            + "Each transaction and read got the level that it asked for. If that is sufficient, use"
+            + " @MeridianTest(expectAsked = true)."
         : "";
   }
 

@@ -3,7 +3,6 @@ package meridian.harness.junit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
@@ -11,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.checker.Level;
 import meridian.history.Event;
@@ -63,11 +63,13 @@ final class TestHistory {
     }
 
     boolean isWeakRequest() {
-      return isFromApplication && !event.level().equals(Level.STRICT_SERIALIZABLE.label());
+      return isFromApplication && isWeak();
+    }
+
+    boolean isWeak() {
+      return !event.level().equals(Level.STRICT_SERIALIZABLE.label());
     }
   }
-
-  private record Version(String key, Timestamp ts) {}
 
   TestHistory(IntSupplier sessions) {
     recorder =
@@ -88,7 +90,25 @@ final class TestHistory {
   /// @param startMicros the time at which the store had been emptied, by the recorder's clock
   /// @param emptied the store's timestamp at that point
   Checkable checkable(long startMicros, Timestamp emptied) {
-    SortedSet<String> excluded = new TreeSet<>();
+    return select(startMicros, emptied, Set.of(), Attempt::isWeakRequest);
+  }
+
+  /// Like [#checkable], but also leaves out all that a missing write may explain: the operations on
+  /// `unrecordedKeys`, and what any weak read has seen of an earlier test.
+  Checkable beyondDoubt(long startMicros, Timestamp emptied, Set<String> unrecordedKeys) {
+    return select(startMicros, emptied, unrecordedKeys, Attempt::isWeak);
+  }
+
+  RecordedWrites writes() {
+    return new RecordedWrites(attempts.stream().map(Attempt::event).toList());
+  }
+
+  private Checkable select(
+      long startMicros,
+      Timestamp emptied,
+      Set<String> unrecordedKeys,
+      Predicate<Attempt> mayReadEarlierTest) {
+    SortedSet<String> excluded = new TreeSet<>(unrecordedKeys);
     List<Attempt> during = new ArrayList<>();
     List<KeyRange> deletedEarly = new ArrayList<>();
     for (Attempt attempt : List.copyOf(attempts)) {
@@ -122,7 +142,7 @@ final class TestHistory {
       Predicate<Op> isKept =
           op ->
               !excluded.contains(op.key())
-                  && !(attempt.isWeakRequest() && readsEarlierTest(op, emptied));
+                  && !(mayReadEarlierTest.test(attempt) && readsEarlierTest(op, emptied));
       List<Op> ops =
           lists.operationsOf(attempt.event()).stream().flatMap(op -> filter(op, isKept)).toList();
       Event event = copy(attempt.event(), attempt.event().session(), ops);
@@ -149,17 +169,12 @@ final class TestHistory {
   /// Returns the keys for which a read saw a write that was not recorded. Reads of an aborted
   /// write, or of a wrong value under a recorded version, are left for the checker to report.
   private static Set<String> keysWithUnrecordedWriters(List<Attempt> during, Timestamp emptied) {
-    Set<Op> writes = new HashSet<>();
-    Set<Op> withoutTimestamp = new HashSet<>();
-    Set<Version> versions = new HashSet<>();
-    for (Attempt attempt : during) {
-      Optional<Timestamp> ts = attempt.event().ts();
-      for (Op op : attempt.onSingleKeys().filter(Op::isUpdate).toList()) {
-        writes.add(op);
-        ts.ifPresentOrElse(
-            at -> versions.add(new Version(op.key(), at)), () -> withoutTimestamp.add(op));
-      }
-    }
+    var recorded = new RecordedWrites(during.stream().map(Attempt::event).toList());
+    Set<Op> writes =
+        during.stream()
+            .flatMap(Attempt::onSingleKeys)
+            .filter(Op::isUpdate)
+            .collect(Collectors.toSet());
     Set<String> keys = new HashSet<>();
     for (Attempt attempt : during) {
       for (Op op : attempt.onSingleKeys().toList()) {
@@ -167,11 +182,7 @@ final class TestHistory {
           var write = new Op.Write(key, value);
           boolean isUnrecorded =
               version
-                  .map(
-                      at ->
-                          at.isAfter(emptied)
-                              && !versions.contains(new Version(key, at))
-                              && !withoutTimestamp.contains(write))
+                  .map(at -> at.isAfter(emptied) && !recorded.includeValue(key, value, at))
                   .orElse(attempt.isFromApplication() && !writes.contains(write));
           if (isUnrecorded) {
             keys.add(key);

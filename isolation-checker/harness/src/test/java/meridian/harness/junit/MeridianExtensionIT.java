@@ -21,8 +21,10 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestExecutionResult.Status;
@@ -139,6 +141,65 @@ class MeridianExtensionIT {
     }
   }
 
+  /// Sample tests whose histories lack a write.
+  @MeridianTest(nodes = 1, expectAsked = true)
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  static class Gaps {
+    private static Timestamp left = Timestamp.ZERO;
+
+    @Test
+    void deletion(Database db) {
+      db.put(KEY, Value.utf8("1"));
+      db.transact(
+          tx -> {
+            Checked.unrecorded(tx).delete(KEY);
+          });
+      assertEquals(Optional.empty(), db.get(KEY));
+    }
+
+    @Test
+    void deletionAndLie(Database db) {
+      deletion(db);
+      Key key = Key.utf8("culprit");
+      db.put(key, Value.utf8("1"));
+      db.transact(
+          tx -> {
+            Checked.record(tx, new Op.Read("culprit", Optional.empty()));
+          });
+    }
+
+    @Test
+    void inputOfAProgram(Database db) {
+      db.transact(
+          tx -> {
+            Checked.unrecorded(tx).put(KEY, Value.number(1));
+          });
+      db.add(KEY, 1);
+    }
+
+    @Test
+    void past1(Database db) {
+      left = db.put(KEY, Value.utf8("left"));
+    }
+
+    @Test
+    void past2(Database db) {
+      assertTrue(db.get(KEY, ReadOptions.at(left)).isPresent());
+    }
+
+    @Test
+    void writeOfAnAbortedAttempt(Database db) {
+      try (var tx = db.begin()) {
+        tx.put(KEY, Value.utf8("aborted"));
+      }
+      db.transact(
+          tx -> {
+            Checked.unrecorded(tx).put(KEY, Value.utf8("aborted"));
+          });
+      db.get(KEY);
+    }
+  }
+
   private static Map<String, TestExecutionResult> run(Class<?> tests) {
     var request = LauncherDiscoveryRequestBuilder.request().selectors(selectClass(tests));
     Map<String, TestExecutionResult> results = new TreeMap<>();
@@ -185,6 +246,25 @@ class MeridianExtensionIT {
     assertTrue(why.contains("@MeridianTest(expectAsked = true)"), why);
     FileTrees.delete(history(wronged).getParent());
     FileTrees.delete(history(why).getParent());
+  }
+
+  @Test
+  void aMissingWriteLeavesOnlyItsOwnKeyUndecided() throws IOException {
+    var results = run(Gaps.class);
+    Map<String, Status> expected =
+        Map.of(
+            "deletion", Status.ABORTED,
+            "deletionAndLie", Status.FAILED,
+            "inputOfAProgram", Status.ABORTED,
+            "past2", Status.ABORTED,
+            "writeOfAnAbortedAttempt", Status.FAILED);
+    for (var test : expected.entrySet()) {
+      TestExecutionResult result = results.get(test.getKey());
+      assertEquals(test.getValue(), result.getStatus(), test.getKey() + " in " + results);
+      FileTrees.delete(history(result.getThrowable().orElseThrow().getMessage()).getParent());
+    }
+    String why = results.get("deletionAndLie").getThrowable().orElseThrow().getMessage();
+    assertTrue(why.contains("culprit"), why);
   }
 
   @Test
