@@ -61,6 +61,9 @@ public final class TombstoneSweeper implements LeaderTask {
 
   private long dueMicros;
 
+  /// Whether, at the last step, tombstones that await the horizon took half of the limit.
+  private boolean isCrowded;
+
   /// The damaged keys at which a pass has last failed. The store may not have found them yet.
   private KeyRange unreadable = KeyRange.NONE;
 
@@ -81,14 +84,47 @@ public final class TombstoneSweeper implements LeaderTask {
 
   /// Returns whether sweeping alone can free enough space for the tombstones of a part.
   boolean canMakeRoomFor(TxnPart part) {
-    Stream<KeyRange> retained =
-        shardState.versions().tombstones().stream()
-            .filter(one -> one.sweptSlot() > 0)
-            .map(RangeTombstone::range);
-    return Stream.concat(retained, part.deletedRanges().stream())
-            .mapToLong(RangeTombstone::sizeBytes)
-            .sum()
+    return retainedBytes()
+            + part.deletedRanges().stream().mapToLong(RangeTombstone::sizeBytes).sum()
         <= TOMBSTONE_BYTES_MAX;
+  }
+
+  /// The size of the tombstones that stay until the horizon has passed them.
+  private long retainedBytes() {
+    return shardState.versions().tombstones().stream()
+        .filter(one -> one.sweptSlot() > 0)
+        .mapToLong(one -> RangeTombstone.sizeBytes(one.range()))
+        .sum();
+  }
+
+  /// Returns whether a part must wait for the sweep of its keys, because its commit would retain a
+  /// tombstone and there is little room for another. Unlike the horizon, which a change feed can
+  /// hold back, a sweep depends on no client (rule X19).
+  boolean delays(TxnPart part) {
+    if (!isCrowded) {
+      return false;
+    }
+    RangeTombstones ahead = sweepable();
+    Timestamp ever = Timestamp.ZERO.next();
+    if (part.staged().isPresent()) { // A stage's rows appear at once, without a sweep.
+      return ahead.overlapsSince(part.staged().get().keys(), ever);
+    }
+    if (!Loops.any(part.writes(), write -> ahead.coversSince(write.key(), ever))) {
+      return false;
+    }
+    var budget = new ScanBudget(ScanBudget.KEYS_MAX);
+    var _ = hiddenKeys(part, budget);
+    return budget.isSpent();
+  }
+
+  /// Returns the unswept parts of the tombstones that can still be swept completely.
+  private RangeTombstones sweepable() {
+    List<KeyRange> damaged = group.damagedKeys();
+    var ahead = new RangeTombstones();
+    Stream.concat(unswept(), voter.tail().tombstones().stream())
+        .filter(one -> one.sweptSlot() == 0 && damaged.stream().noneMatch(one.range()::overlaps))
+        .forEach(one -> ahead.add(new RangeTombstone(one.unswept(), one.ts(), one.slot())));
+    return ahead;
   }
 
   /// Logs per-key deletions for the range-deleted keys that a commit is about to write. Afterwards
@@ -99,17 +135,22 @@ public final class TombstoneSweeper implements LeaderTask {
         || !shardState.isComplete()) {
       return;
     }
+    hiddenKeys(part, new ScanBudget(ScanBudget.KEYS_MAX))
+        .forEach(
+            (one, keys) -> log(one.sweep(List.copyOf(keys), unapplied.unswept(one), true), out));
+  }
+
+  /// Returns the written keys whose values each tombstone hides, as far as a budget reaches.
+  private Map<RangeTombstone, Set<Key>> hiddenKeys(TxnPart part, ScanBudget budget) {
     unapplied.appliedThrough(shardState.slot());
     Map<RangeTombstone, Set<Key>> hidden = new LinkedHashMap<>();
-    var budget = new ScanBudget(ScanBudget.KEYS_MAX);
     for (Write write : part.writes()) {
       if (!(write instanceof Write.DeleteRange) && !budget.isSpent()) {
         unsweptOver(write.key(), budget)
             .ifPresent(one -> hidden.computeIfAbsent(one, _ -> new TreeSet<>()).add(write.key()));
       }
     }
-    hidden.forEach(
-        (one, keys) -> log(one.sweep(List.copyOf(keys), unapplied.unswept(one), true), out));
+    return hidden;
   }
 
   /// Returns the unswept tombstone that hides a key's newest version, if any. Returns empty if that
@@ -144,9 +185,11 @@ public final class TombstoneSweeper implements LeaderTask {
   public void tick(Timestamp clock, Now now, Effects out) {
     unapplied.appliedThrough(shardState.slot());
     RangeTombstones tombstones = shardState.versions().tombstones();
+    isCrowded &= !tombstones.isEmpty();
     if (tombstones.isEmpty() || now.monotonicMicros() < dueMicros || !maySweep()) {
       return;
     }
+    isCrowded = retainedBytes() >= TOMBSTONE_BYTES_MAX / 2;
     if (tombstones.stream().anyMatch(one -> !one.unswept().isEmpty()) && !group.tryScan(now)) {
       return;
     }

@@ -302,7 +302,7 @@ public final class Voter {
           ? Answer.FULL
           : refuse(part, TombstoneSweeper.TOO_MANY, out);
     }
-    if (tail.floorBytes() > Settings.FLOOR_BYTES_MAX) {
+    if (tail.floorBytes() > Settings.FLOOR_BYTES_MAX || sweeper.delays(part)) {
       return Answer.FULL;
     }
     Optional<Inputs> inputs = PrepareTimeReads.inputs(part, tail);

@@ -186,6 +186,42 @@ class RangeTombstoneTest {
     assertTrue(versions.tombstones().isEmpty());
   }
 
+  /// X19: the long bounds let 125 tombstones fill the limit, and the horizon does not move.
+  @Test
+  void refillsLeaveRoomForFurtherDeletions() {
+    Write wide = new Write.DeleteRange(KeyRange.of(B, Key.utf8("c" + "z".repeat(4_000))));
+    long retained =
+        1 + TombstoneSweeper.TOMBSTONE_BYTES_MAX / 2 / RangeTombstone.sizeBytes(wide.keys());
+    for (int round = 0; round < retained; round++) {
+      committed(wide);
+      fixture.inherited(put("b", "skipped by the sweep"));
+      fixture.chooseAll();
+      sweep();
+    }
+    sweep();
+    assertEquals(retained, versions.tombstones().stream().count());
+
+    Write[] refill =
+        IntStream.range(0, 5)
+            .mapToObj(i -> put("e" + i, "v".repeat(800_000)))
+            .toArray(Write[]::new);
+    committed(refill);
+    committed(new Write.DeleteRange(KeyRange.prefix(Key.utf8("e"))));
+    committed(put("e9", "a small commit sweeps its own keys"));
+    TxnPart part = fixture.part(fixture.txn(), List.of(SHARD), List.of(), refill);
+    for (int attempt = 0; attempt < 5; attempt++) {
+      fixture.prepare(part);
+      sweep();
+    }
+    assertInstanceOf(Command.OnePhase.class, fixture.about(part.txn()).getFirst());
+    assertEquals(retained, versions.tombstones().stream().count());
+  }
+
+  private void sweep() {
+    fixture.pass(60_000);
+    fixture.chooseAll();
+  }
+
   @Test
   void aKeyThatWasOverwrittenBeforeTheUpgradeKeepsItsTombstone() {
     Timestamp deleted = committed(DELETE);
