@@ -58,7 +58,7 @@ public final class MessageCodec {
   /// Reads the one field of a `NodeMessage`.
   public static Message read(WireReader in) throws BadMessage {
     return switch (in.field()) {
-      case 3, 5, 6, 8, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 70, 71, 75, 77, 78, 150 ->
+      case 3, 5, 6, 8, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 70, 71, 75, 77, 78, 79, 150 ->
           ParticipantCodec.read(in);
       case 4, 7, 50, 51, 52, 53, 54, 55, 56, 57, 58, 72, 73, 76, 151 -> CoordinatorCodec.read(in);
       case 24, 25, 26, 38, 110, 111 -> StateCodec.read(in);

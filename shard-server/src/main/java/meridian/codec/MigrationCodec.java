@@ -8,6 +8,7 @@ import static meridian.wire.ModelCodec.unknownCase;
 import java.util.Optional;
 import meridian.commit.ParticipantMessage.AttachKeys;
 import meridian.commit.ParticipantMessage.CopyKeys;
+import meridian.commit.ParticipantMessage.KeysCopied;
 import meridian.commit.ParticipantMessage.KeysMigrated;
 import meridian.commit.ParticipantMessage.ParcelStored;
 import meridian.commit.ParticipantMessage.TargetReply;
@@ -87,6 +88,18 @@ final class MigrationCodec {
         in.message(6, RecordCodec::ballot));
   }
 
+  static void keysCopied(WireWriter out, KeysCopied copied) {
+    shard(out, 1, copied.shard());
+    out.number(2, copied.migrations());
+    out.message(3, copied.keys(), ModelCodec::range);
+    ts(out, 4, copied.before());
+  }
+
+  static KeysCopied keysCopied(WireReader in) throws BadMessage {
+    return new KeysCopied(
+        shard(in, 1), in.smallNatural(2), in.message(3, ModelCodec::range), ts(in, 4));
+  }
+
   static void attachKeys(WireWriter out, AttachKeys attach) {
     shard(out, 1, attach.shard());
     shard(out, 2, attach.from());
@@ -143,9 +156,11 @@ final class MigrationCodec {
     out.flag(3, reply.isDone());
     node(out, 4, reply.leader());
     out.flag(5, reply.needsCopy());
+    out.flag(6, reply.isNeverRebuilt());
   }
 
   static TargetReply targetReply(WireReader in) throws BadMessage {
-    return new TargetReply(shard(in, 1), in.number(2), in.flag(3), node(in, 4), in.flag(5));
+    return new TargetReply(
+        shard(in, 1), in.number(2), in.flag(3), node(in, 4), in.flag(5), in.flag(6));
   }
 }

@@ -61,6 +61,7 @@ final class ParticipantCodec {
       case ParticipantMessage.ToStage m -> out.message(150, m, StageMessageCodec::toStage);
       case ParticipantMessage.AttachKeys m -> out.message(77, m, MigrationCodec::attachKeys);
       case ParticipantMessage.ParcelStored m -> out.message(78, m, MigrationCodec::parcelStored);
+      case ParticipantMessage.KeysCopied m -> out.message(79, m, MigrationCodec::keysCopied);
       case KeysMigrated ceded -> out.message(48, ceded, MigrationCodec::keysMigrated);
       case TargetReply reply -> out.message(49, reply, MigrationCodec::targetReply);
     }
@@ -84,6 +85,7 @@ final class ParticipantCodec {
       case 49 -> in.message(49, MigrationCodec::targetReply);
       case 77 -> in.message(77, MigrationCodec::attachKeys);
       case 78 -> in.message(78, MigrationCodec::parcelStored);
+      case 79 -> in.message(79, MigrationCodec::keysCopied);
       case 70 -> in.message(70, ChangesCodec::request);
       case 71 -> in.message(71, ChangesCodec::closeWanted);
       case 75 -> in.message(75, ParticipantCodec::renewTurns);

@@ -49,6 +49,7 @@ public sealed interface ParticipantMessage extends Message {
       case Resolved m -> false;
       case MapRequest m -> false;
       case CopyKeys m -> false;
+      case KeysCopied m -> false;
       case ParcelStored m -> false;
       case AttachKeys m -> false;
       case KeysMigrated m -> false;
@@ -331,6 +332,14 @@ public sealed interface ParticipantMessage extends Message {
     }
   }
 
+  /// Tells the source's replicas where their next leader can resume a copy (rule H21).
+  ///
+  /// @param migrations the number of migrations before this one
+  /// @param keys the first of the migrating keys
+  /// @param before the target has applied the versions of those keys that are older than this
+  record KeysCopied(ShardId shard, int migrations, KeyRange keys, Timestamp before)
+      implements ParticipantMessage {}
+
   /// Tells the source's leader that the sender's node has durably stored a parcel.
   ///
   /// @param isDeclined whether the sender instead will not store it (rule H19)
@@ -371,10 +380,21 @@ public sealed interface ParticipantMessage extends Message {
   ///
   /// @param leader the replica to ask next
   /// @param needsCopy whether the target could attach no parcel
-  record TargetReply(ShardId shard, long id, boolean isDone, NodeId leader, boolean needsCopy)
+  /// @param isNeverRebuilt whether the target vouches that it has never been rebuilt, and so has
+  ///   all that its earlier leaders have acknowledged (rule H21)
+  record TargetReply(
+      ShardId shard,
+      long id,
+      boolean isDone,
+      NodeId leader,
+      boolean needsCopy,
+      boolean isNeverRebuilt)
       implements ParticipantMessage {
+    /// The id with which a new leader refuses whatever its predecessors were asked (rule H20).
+    public static final long ALL_REQUESTS = 0;
+
     public TargetReply(ShardId shard, long id, boolean isDone, NodeId leader) {
-      this(shard, id, isDone, leader, false);
+      this(shard, id, isDone, leader, false, false);
     }
   }
 }

@@ -13,6 +13,7 @@ import meridian.participant.group.Settings;
 import meridian.participant.leaderless.LeaderlessParticipant;
 import meridian.participant.maintenance.KeyExpirer;
 import meridian.participant.maintenance.LedgerChainStarter;
+import meridian.participant.migration.CopyCheckpoints;
 import meridian.participant.migration.Resharding;
 import meridian.participant.stage.StageHandler;
 import meridian.participant.stage.StageLeases;
@@ -35,7 +36,8 @@ final class LeaderTerm {
   private final List<LeaderTask> tasks;
 
   /// Creates the voter and the tasks. `leaderless` and `inputPruning` are passed in and outlive the
-  /// term, because followers need them too. So does `stageLeases`, for the next term.
+  /// term, because followers need them too. So do `stageLeases` and `checkpoints`, for the next
+  /// term.
   LeaderTerm(
       Settings settings,
       Group group,
@@ -45,10 +47,11 @@ final class LeaderTerm {
       LeaderlessParticipant leaderless,
       LeaderTask inputPruning,
       StageLeases stageLeases,
+      CopyCheckpoints checkpoints,
       RandomGenerator random) {
     this.voter = new Voter(settings, group, shardState, electorate);
     this.expirer = new KeyExpirer(settings, group, shardState, voter, leadership, random);
-    this.resharding = new Resharding(group, shardState, voter, random);
+    this.resharding = new Resharding(group, shardState, voter, checkpoints, random);
     this.turns = new TurnMaintenance(voter.turns(), group, group.log().slotLast() <= 1);
     this.stages = new StageHandler(group, shardState, voter, stageLeases);
     this.tasks =

@@ -32,6 +32,7 @@ import meridian.participant.maintenance.HorizonTracker;
 import meridian.participant.maintenance.KeyExpirer;
 import meridian.participant.maintenance.TimestampCloser;
 import meridian.participant.maintenance.WatchTimestampCloser;
+import meridian.participant.migration.CopyCheckpoints;
 import meridian.participant.migration.Resharding;
 import meridian.participant.migration.UnconfirmedMigrationDetector;
 import meridian.participant.read.ReadHandler;
@@ -81,6 +82,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   private final RecentRenewals renewals = new RecentRenewals();
   private final StageLeases stageLeases = new StageLeases();
+  private final CopyCheckpoints checkpoints = new CopyCheckpoints();
   private final Elector elector;
   private final LeaderlessParticipant leaderless;
 
@@ -256,6 +258,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
       case ParticipantMessage.KeepPast m -> horizon.keep(m.at(), now);
       case ParticipantMessage.ParcelStored m ->
           resharding().ifPresent(leading -> leading.on(m, from));
+      case ParticipantMessage.KeysCopied m -> checkpoints.on(m);
       case ParticipantMessage.TargetReply m ->
           resharding().ifPresent(leading -> leading.on(m, now));
       case ParticipantMessage.ToTarget m -> {
@@ -508,6 +511,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
             leaderless,
             inputPruning,
             stageLeases,
+            checkpoints,
             random);
     leadership.lead(term);
     Voter voter = term.voter();

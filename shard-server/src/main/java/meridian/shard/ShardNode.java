@@ -647,6 +647,7 @@ public final class ShardNode implements Node {
       case ParticipantMessage.ToTarget m ->
           out.send(from, new ParticipantMessage.TargetReply(m.from(), m.id(), false, NodeId.NONE));
       case ParticipantMessage.TargetReply _, ParticipantMessage.ParcelStored _ -> {}
+      case ParticipantMessage.KeysCopied _ -> {}
       case ParticipantMessage.Decided m -> {}
       case ParticipantMessage.StatusReport m -> {}
       case ParticipantMessage.Resolved m -> {}

@@ -13,12 +13,7 @@ final class CopyProgressBudget {
   /// The cost of one lookup, expressed in bytes of a chunk.
   private static final int LOOKUP_BYTES = 128;
 
-  /// A copy that restarts more often than this is slower than the clients' writes, and earns no
-  /// more credit.
-  private static final int RESTARTS_MAX = 2;
-
-  private Timestamp begun;
-  private int restarts;
+  private final Timestamp begun;
   private long bytes;
 
   /// Creates a budget with no credit.
@@ -28,8 +23,9 @@ final class CopyProgressBudget {
     this.begun = begun;
   }
 
-  void restarted(Timestamp newest) {
-    begun = ++restarts <= RESTARTS_MAX ? newest : Timestamp.ZERO;
+  /// Credits original data that an earlier leader has copied, and this one has read once more.
+  void passed(int keys, long sizeBytes) {
+    bytes += EARNED_PER_BYTE * ((long) LOOKUP_BYTES * keys + sizeBytes);
   }
 
   void read(Timestamp version, long sizeBytes) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import meridian.commit.ParticipantMessage.KeysCopied;
 import meridian.entry.Command.Import;
 import meridian.entry.ImportBlock;
 import meridian.model.Key;
@@ -28,22 +29,26 @@ import meridian.validation.WorkLimits;
 
 /// Produces the chunks that a migration's source sends to its target. It tracks the keys that its
 /// scan has not reached, and those written behind the scan, so that no write is left behind (rule
-/// H2). A new leader restarts the copy.
+/// H2).
+///
+/// The target skips a version that arrives after a later one of its key. So the first place that
+/// lists a key, in the order `unsent`, `unseen`, `overflow`, `unscanned`, must begin no later than
+/// its oldest unsent version.
 public final class MigrationCopier {
   private static final long CHUNK_BYTES = 1024 * 1024;
   private static final int CHUNK_KEYS = 8_192;
   private static final int KEYS_PER_SCAN = 512;
   private static final long BULK_READ_BYTES = 64 * 1024;
 
-  /// The copy restarts if its backlog of keys takes more memory than this, which happens when the
-  /// target is down or slower than the clients.
+  /// The backlog of keys overflows if it takes more memory than this, which happens when the target
+  /// is down or slower than the clients.
   private static final long UNSENT_BYTES_MAX = 16L * 1024 * 1024;
 
   private static final int KEY_OVERHEAD_BYTES = 100;
   private static final int UNSEEN_RANGES_MAX = 1_000;
 
   /// The maximum number of subranges tracked for one range deletion. More are scanned as one range,
-  /// so that a single deletion cannot restart the copy.
+  /// so that a single deletion cannot overflow the backlog.
   private static final int EXTENT_RANGES_MAX = 32;
 
   private final ShardState shardState;
@@ -51,13 +56,37 @@ public final class MigrationCopier {
   private final int chunkKeys;
 
   /// A key range whose versions at or after `from` may not have been sent to the target.
-  private record UnsentRange(KeyRange keys, Timestamp from) {}
+  private static final class UnsentRange {
+    KeyRange keys;
+    Timestamp from;
+
+    UnsentRange(KeyRange keys, Timestamp from) {
+      this.keys = keys;
+      this.from = from;
+    }
+
+    void widen(KeyRange more, Timestamp ts) {
+      Key start = keys.start().compareTo(more.start()) < 0 ? keys.start() : more.start();
+      boolean endsLater = keys.end().filter(more::isBelowEnd).isPresent();
+      keys = new KeyRange(start, endsLater ? more.end() : keys.end());
+      from = Timestamp.min(from, ts);
+    }
+  }
+
+  /// A lower bound for the timestamps of all commits since the first leader began this copy.
+  private final Timestamp since;
+
+  /// The keys of which an earlier leader has sent all versions before `since`.
+  private final KeyRange resumed;
 
   /// The keys that the pass over all keys has not reached.
   private KeyRange unscanned;
 
-  /// The ranges that were deleted after the scan had passed them, oldest first.
+  /// The ranges that must be scanned again, oldest first: deleted ones, and a former `overflow`.
   private final Deque<UnsentRange> unseen = new ArrayDeque<>();
+
+  /// The span of all changes since the backlog was full (rule H22).
+  private Optional<UnsentRange> overflow = Optional.empty();
 
   /// The backlog: for each key, the timestamp from which its versions must still be sent.
   private final NavigableMap<Key, Timestamp> unsent = new TreeMap<>();
@@ -74,17 +103,21 @@ public final class MigrationCopier {
   private boolean isInBulkData;
 
   public MigrationCopier(ShardState shardState, KeyRange keys) {
-    this(shardState, keys, WorkLimits.DEFAULT);
+    this(shardState, keys, Optional.empty(), WorkLimits.DEFAULT);
   }
 
   /// Creates a copier for a key range.
   ///
+  /// @param checkpoint where an earlier leader has left the copy
   /// @param budgets the work limits; simulations pass small ones to get smaller chunks
-  MigrationCopier(ShardState shardState, KeyRange keys, WorkLimits budgets) {
+  MigrationCopier(
+      ShardState shardState, KeyRange keys, Optional<KeysCopied> checkpoint, WorkLimits budgets) {
     this.chunkKeys = (int) Math.min(CHUNK_KEYS, 16L * budgets.scanKeysMax());
     this.shardState = shardState;
     this.keys = keys;
     this.unscanned = keys;
+    this.since = checkpoint.map(KeysCopied::before).orElse(shardState.closedThrough().next());
+    this.resumed = checkpoint.map(KeysCopied::keys).orElse(KeyRange.NONE);
     this.progress = new CopyProgressBudget(shardState.ctsMax());
   }
 
@@ -99,13 +132,6 @@ public final class MigrationCopier {
       } else {
         changed(write.keys(), ts);
       }
-    }
-    if (unsentBytes > UNSENT_BYTES_MAX || unseen.size() > UNSEEN_RANGES_MAX) {
-      unsent.clear();
-      unsentBytes = 0;
-      unseen.clear();
-      unscanned = keys;
-      progress.restarted(shardState.ctsMax());
     }
   }
 
@@ -123,10 +149,25 @@ public final class MigrationCopier {
 
   private void changed(KeyRange range, Timestamp ts) {
     KeyRange changed = range.intersect(passed());
-    if (changed.isEmpty() || unseen.stream().anyMatch(earlier -> earlier.keys().covers(changed))) {
+    if (changed.isEmpty()) {
       return;
     }
-    if (changed.isPoint()) {
+    boolean isCovered = false;
+    for (UnsentRange earlier : unseen) {
+      if (earlier.keys.overlaps(changed)) {
+        // Commits of different keys are not applied in the order of their timestamps.
+        earlier.from = Timestamp.min(earlier.from, ts);
+        isCovered |= earlier.keys.covers(changed);
+      }
+    }
+    if (isCovered || (changed.isPoint() && unsent.containsKey(changed.start()))) {
+      return;
+    }
+    if (overflow.isPresent()) {
+      overflow.get().widen(changed, ts);
+    } else if (unsentBytes > UNSENT_BYTES_MAX || unseen.size() >= UNSEEN_RANGES_MAX) {
+      overflow = Optional.of(new UnsentRange(changed, ts));
+    } else if (changed.isPoint()) {
       note(changed.start(), ts);
     } else {
       unseen.add(new UnsentRange(changed, ts));
@@ -141,7 +182,23 @@ public final class MigrationCopier {
 
   /// Returns whether every applied version has been included in a chunk.
   public boolean isDone() {
-    return unscanned.isEmpty() && unseen.isEmpty() && unsent.isEmpty();
+    return unscanned.isEmpty() && !hasBacklog();
+  }
+
+  private boolean hasBacklog() {
+    return !unsent.isEmpty() || !unseen.isEmpty() || overflow.isPresent();
+  }
+
+  /// Returns what the target has once it has applied all chunks so far (rule H21).
+  KeysCopied checkpoint(int migrations) {
+    KeyRange sent =
+        unsent.entrySet().stream()
+            .filter(key -> key.getValue().isBefore(since))
+            .findFirst()
+            .map(key -> KeyRange.of(keys.start(), key.getKey()))
+            .orElse(passed());
+    return new KeysCopied(
+        shardState.shard(), migrations, resumed.covers(sent) ? resumed : sent, since);
   }
 
   /// Returns whether the last chunk emptied the backlog, or was within the [CopyProgressBudget].
@@ -158,13 +215,14 @@ public final class MigrationCopier {
     long bytes = 0;
     try {
       for (; taken < chunkKeys && bytes < CHUNK_BYTES && !isDone(); taken++) {
-        if (unsent.isEmpty() && unseen.isEmpty() && isInBulkData) {
+        if (!hasBacklog() && isInBulkData) {
           int before = rows.size();
           bytes += takeBulk(rows, chunkKeys - taken);
           taken += rows.size() - before;
         } else if (unsent.isEmpty()) {
-          scan();
-
+          Found found = scan();
+          taken += found.skipped;
+          bytes += found.skippedBytes;
         } else {
           bytes += take(unsent.firstEntry(), rows);
         }
@@ -210,36 +268,61 @@ public final class MigrationCopier {
 
   /// Adds the next keys to the backlog. Deleted ranges are scanned first, so that they do not pile
   /// up during the full scan of a large shard.
-  private void scan() {
+  private Found scan() {
     if (unseen.isEmpty()) {
-
-      unscanned = scan(unscanned, Timestamp.ZERO);
-      isInBulkData = true;
-      return;
+      overflow.ifPresent(unseen::add);
+      overflow = Optional.empty();
+    }
+    if (unseen.isEmpty()) {
+      return continuePass();
     }
     UnsentRange first = unseen.getFirst();
-
-    KeyRange rest = scan(first.keys(), first.from());
-    unseen.removeFirst();
-    if (!rest.isEmpty()) {
-      unseen.addFirst(new UnsentRange(rest, first.from()));
+    Found found = scan(first.keys, first.from);
+    first.keys = first.keys.intersect(found.rest);
+    if (first.keys.isEmpty()) {
+      unseen.removeFirst();
     }
+    return found;
   }
 
-  /// Adds the first keys of a range to the backlog, and returns the rest of the range.
-  private KeyRange scan(KeyRange range, Timestamp from) {
+  private Found continuePass() {
+    boolean isResuming = resumed.contains(unscanned.start());
+    Found found =
+        isResuming ? scan(unscanned.intersect(resumed), since) : scan(unscanned, Timestamp.ZERO);
+    unscanned = unscanned.intersect(found.rest);
+    isInBulkData = !isResuming;
+    progress.passed(found.skipped, found.skippedBytes);
+    return found;
+  }
+
+  /// Adds the first keys of a range to the backlog, if they have versions at or after a timestamp.
+  private Found scan(KeyRange range, Timestamp from) {
     scanned.clear();
-    Found found = new Found();
+    Found found = new Found(range, from);
     shardState.scan(range, false, found);
-    found.keys.forEach(key -> note(key, from));
-    return found.isFull() ? new KeyRange(found.keys.getLast().next(), range.end()) : KeyRange.NONE;
+    scanned.keySet().forEach(key -> note(key, from));
+    return found;
   }
 
   /// Collects the next keys of a range. The scan also reads their newest values, so those count
   /// toward its size limit.
   private final class Found implements VersionStore.Visitor {
-    final List<Key> keys = new ArrayList<>();
+    final Timestamp from;
+
+    /// All keys above those that the scan has covered.
+    KeyRange rest;
+
     long bytes;
+
+    /// The number and size of the keys that have nothing to send.
+    int skipped;
+
+    long skippedBytes;
+
+    Found(KeyRange range, Timestamp from) {
+      this.from = from;
+      this.rest = range.end().map(KeyRange::from).orElse(KeyRange.NONE);
+    }
 
     @Override
     public void readHidden(int hidden) {
@@ -248,14 +331,19 @@ public final class MigrationCopier {
 
     @Override
     public boolean visit(Key key, Version newest) {
-      keys.add(key);
-      scanned.put(key, newest);
-      bytes += newest.value().map(Value::size).orElse(0);
-      return !isFull();
-    }
-
-    boolean isFull() {
-      return keys.size() >= KEYS_PER_SCAN || bytes >= CHUNK_BYTES;
+      int size = newest.value().map(Value::size).orElse(0);
+      bytes += size;
+      if (newest.ts().isBefore(from)) {
+        skipped++;
+        skippedBytes += size;
+      } else {
+        scanned.put(key, newest);
+      }
+      boolean isFull = scanned.size() + skipped >= KEYS_PER_SCAN || bytes >= CHUNK_BYTES;
+      if (isFull) {
+        rest = KeyRange.from(key.next());
+      }
+      return !isFull;
     }
   }
 

@@ -55,10 +55,12 @@ final class MigrationSource {
   private final Group group;
   private final ShardState shardState;
   private final Voter voter;
+  private final CopyCheckpoints checkpoints;
   private final RandomGenerator random;
   private final MigrationTargetClient targetClient;
   private final StepPacer pacer = new StepPacer(0);
   private Optional<MigrationCopier> copier = Optional.empty();
+  private Optional<CopyAnnouncer> announcer = Optional.empty();
   private Optional<ParcelOffer> offer = Optional.empty();
   private int offersLeft = OFFERS_MAX;
 
@@ -80,8 +82,8 @@ final class MigrationSource {
   /// When to repeat `KeysMigrated`; empty until it is first sent.
   private OptionalLong notifyMicros = OptionalLong.empty();
 
-  /// The target's leader that accepted the last request.
-  private Optional<NodeId> acceptedBy = Optional.empty();
+  /// The target's reply to the last request that it accepted.
+  private Optional<ParticipantMessage.TargetReply> accepted = Optional.empty();
 
   private long acceptedMicros;
 
@@ -94,10 +96,16 @@ final class MigrationSource {
   /// catching up with client writes, and [#isCutoffNear] held.
   private OptionalLong progressMicros = OptionalLong.empty();
 
-  MigrationSource(Group group, ShardState shardState, Voter voter, RandomGenerator random) {
+  MigrationSource(
+      Group group,
+      ShardState shardState,
+      Voter voter,
+      CopyCheckpoints checkpoints,
+      RandomGenerator random) {
     this.group = group;
     this.shardState = shardState;
     this.voter = voter;
+    this.checkpoints = checkpoints;
     this.random = random;
     this.targetClient = new MigrationTargetClient(group);
   }
@@ -109,9 +117,8 @@ final class MigrationSource {
 
   void on(ParticipantMessage.TargetReply m, Now now) {
     if (targetClient.on(m, now)) {
-      // A different leader may be the survivor of a rebuild and lack earlier chunks, so the copy
-      // restarts (rule N11).
-      if (acceptedBy.filter(last -> !last.equals(m.leader())).isPresent()) {
+      if (accepted.filter(last -> mayLackChunks(last, m)).isPresent()) {
+        announcer = Optional.empty();
         held = Optional.empty();
         copier = Optional.empty();
         hasCaughtUp = false;
@@ -120,9 +127,23 @@ final class MigrationSource {
       if (m.needsCopy() && !isClosed) {
         offersLeft = 0;
       }
-      acceptedBy = Optional.of(m.leader());
+      accepted = Optional.of(m);
       acceptedMicros = now.monotonicMicros();
     }
+  }
+
+  /// Returns whether a rebuild of the target may lie between two replies (rule N11). Two rebuilds
+  /// can issue the same count, so after the first, every change of leader is suspect.
+  private static boolean mayLackChunks(
+      ParticipantMessage.TargetReply last, ParticipantMessage.TargetReply next) {
+    return last.isNeverRebuilt() != next.isNeverRebuilt()
+        || (!next.isNeverRebuilt() && !last.leader().equals(next.leader()));
+  }
+
+  /// Whether both shards are known to have lost no chosen entry, as checkpoints assume (rule H21).
+  private boolean mayUseCheckpoints() {
+    return !group.configuration().isAfterRebuild()
+        && accepted.filter(ParticipantMessage.TargetReply::isNeverRebuilt).isPresent();
   }
 
   void on(ParticipantMessage.ParcelStored m, NodeId from) {
@@ -131,7 +152,7 @@ final class MigrationSource {
 
   /// Whether the target has accepted a request of this leader.
   boolean isCopyAccepted() {
-    return acceptedBy.isPresent();
+    return accepted.isPresent();
   }
 
   /// Advances the migration. Every `Remap` in the log must have been applied.
@@ -343,14 +364,30 @@ final class MigrationSource {
   }
 
   private boolean isAnswerOld(Now now) {
-    return acceptedBy.isEmpty() || now.monotonicMicros() - acceptedMicros > ACCEPTED_MICROS_MAX;
+    return accepted.isEmpty() || now.monotonicMicros() - acceptedMicros > ACCEPTED_MICROS_MAX;
   }
 
   private void copy(ShardMap map, Migrations.Plan plan, Timestamp clock, Now now, Effects out) {
+    Optional<ParticipantMessage.KeysCopied> checkpoint = checkpoints.of(map.migrations());
+    if (copier.isEmpty() && checkpoint.isPresent() && !isCopyAccepted()) {
+      if (targetClient.isIdle()) { // Its answer shows whether the checkpoint still holds.
+        send(new Command.Import(List.of(), Timestamp.ZERO), map.migrations(), now, out);
+      }
+      return;
+    }
     MigrationCopier running =
         copier.orElseGet(
-            () -> new MigrationCopier(shardState, plan.keys(), group.currentSettings().budgets()));
+            () ->
+                new MigrationCopier(
+                    shardState,
+                    plan.keys(),
+                    checkpoint.filter(_ -> mayUseCheckpoints()),
+                    group.currentSettings().budgets()));
     copier = Optional.of(running);
+    if (held.isEmpty() && mayUseCheckpoints()) {
+      announcer = announcer.or(() -> Optional.of(new CopyAnnouncer(group, targetClient, now)));
+      announcer.orElseThrow().tick(running, map.migrations().count(), now, out);
+    }
     if (now.monotonicMicros() >= turnMicros && (isClosed || mayClose(clock))) {
       turn(isClosed ? KeyRange.NONE : plan.keys(), now, out);
       closures += isClosed ? 1 : 0;
@@ -378,6 +415,9 @@ final class MigrationSource {
       Command.Import piece = running.next();
       hasCaughtUp = running.isDone();
       if (!hasCaughtUp) {
+        if (piece.rows().isEmpty()) {
+          return; // The step has only passed keys that the target has.
+        }
         voter.bulkWrites().copied(plan.keys(), piece.sizeBytes(), clock);
       }
       if (targetClient.overlaps(piece)) {

@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.ParticipantMessage.TargetReply;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.entry.Parcel;
 import meridian.model.Loops;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
@@ -32,11 +34,33 @@ final class MigrationTarget {
   private final ParcelAttacher attacher;
   private final List<Logged> logged = new ArrayList<>();
 
+  /// The source of a plan that this leader has inherited, until it is told of this leader.
+  private Optional<ShardId> uninformed;
+
   MigrationTarget(Group group, ShardState shardState, Voter voter, ParcelAttacher attacher) {
     this.attacher = attacher;
     this.group = group;
     this.shardState = shardState;
     this.voter = voter;
+    this.uninformed =
+        voter
+            .tail()
+            .ownership()
+            .migrations()
+            .plan()
+            .filter(plan -> plan.target().equals(shardState.shard()))
+            .map(Migrations.Plan::from);
+  }
+
+  /// Makes the source repeat the requests that an earlier leader has left unanswered. Its keys may
+  /// be closed, and would stay so until those requests time out (rule H20).
+  void announce(Effects out) {
+    if (uninformed.isPresent()) {
+      ShardId source = uninformed.get();
+      var refusal = new TargetReply(source, TargetReply.ALL_REQUESTS, false, group.self());
+      group.replicas(source).forEach(replica -> out.send(replica, refusal));
+      uninformed = Optional.empty();
+    }
   }
 
   /// Logs the source's chunk, parcel or handoff, and returns whether the request was accepted.
@@ -170,8 +194,13 @@ final class MigrationTarget {
       ParticipantMessage.ToTarget request = applied.request();
       out.send(
           applied.from(),
-          new ParticipantMessage.TargetReply(
-              request.from(), request.id(), true, group.self(), needsCopy(request)));
+          new TargetReply(
+              request.from(),
+              request.id(),
+              true,
+              group.self(),
+              needsCopy(request),
+              !group.configuration().isAfterRebuild()));
     }
   }
 

@@ -84,6 +84,11 @@ final class MigrationTargetClient {
     return pending.isEmpty();
   }
 
+  /// Whether the target has applied every request that was first sent up to a time.
+  boolean isAnsweredThrough(long micros) {
+    return isIdle() || pending.getFirst().askedMicros > micros;
+  }
+
   boolean hasRoom() {
     return pending.size() < window;
   }
@@ -126,6 +131,11 @@ final class MigrationTargetClient {
 
   /// Handles a reply, and returns whether it completes a request.
   boolean on(ParticipantMessage.TargetReply m, Now now) {
+    if (m.id() == ParticipantMessage.TargetReply.ALL_REQUESTS && !m.isDone()) {
+      leader = Optional.of(m.leader());
+      pending.forEach(one -> refused(one, now));
+      return false;
+    }
     Optional<Pending> found =
         pending.stream().filter(one -> one.request.id() == m.id()).findFirst();
     if (found.isEmpty()) {
@@ -134,9 +144,7 @@ final class MigrationTargetClient {
     Pending answered = found.get();
     leader = Optional.of(m.leader()).filter(NodeId::isServer);
     if (!m.isDone()) {
-      window = 1;
-      answered.isUnanswered = false;
-      answered.dueMicros = now.monotonicMicros() + REFUSED_MICROS;
+      refused(answered, now);
       return false;
     }
     long micros = now.monotonicMicros() - answered.askedMicros;
@@ -148,6 +156,12 @@ final class MigrationTargetClient {
     // Overdue chunks went to a former leader, so their silence says nothing about this one.
     pending.forEach(one -> one.isUnanswered &= now.monotonicMicros() < one.dueMicros);
     return pending.remove(answered);
+  }
+
+  private void refused(Pending one, Now now) {
+    window = 1;
+    one.isUnanswered = false;
+    one.dueMicros = now.monotonicMicros() + REFUSED_MICROS;
   }
 
   void tick(Now now, Effects out) {

@@ -28,6 +28,7 @@ public final class Resharding implements LeaderTask {
   private final Group group;
   private final ShardState shardState;
   private final Voter voter;
+  private final CopyCheckpoints checkpoints;
   private final RandomGenerator random;
   private final ParcelAttacher attacher;
   private final MigrationTarget target;
@@ -41,14 +42,20 @@ public final class Resharding implements LeaderTask {
   /// repeats this step, since the log does not show whether an earlier leader has taken it.
   private boolean lacksFloor;
 
-  public Resharding(Group group, ShardState shardState, Voter voter, RandomGenerator random) {
+  public Resharding(
+      Group group,
+      ShardState shardState,
+      Voter voter,
+      CopyCheckpoints checkpoints,
+      RandomGenerator random) {
     this.group = group;
     this.shardState = shardState;
     this.voter = voter;
+    this.checkpoints = checkpoints;
     this.random = random;
     this.attacher = new ParcelAttacher(group, shardState, voter);
     this.target = new MigrationTarget(group, shardState, voter, attacher);
-    this.source = new MigrationSource(group, shardState, voter, random);
+    this.source = new MigrationSource(group, shardState, voter, checkpoints, random);
     this.cleanups = MigrationCleanup.of(shardState);
     this.lost = new LostMigrationDetector(group, shardState);
     this.lacksFloor =
@@ -104,7 +111,7 @@ public final class Resharding implements LeaderTask {
       cleanups = MigrationCleanup.of(shardState);
       source =
           map.migrations().plan().isPresent()
-              ? new MigrationSource(group, shardState, voter, random)
+              ? new MigrationSource(group, shardState, voter, checkpoints, random)
               : source;
     }
     target.reply(out);
@@ -116,6 +123,7 @@ public final class Resharding implements LeaderTask {
   /// @throws meridian.storage.CorruptRecord if a version to be copied or deleted is damaged
   @Override
   public void tick(Timestamp clock, Now now, Effects out) {
+    target.announce(out);
     if (!group.mayPropose()
         || !shardState.isComplete()
         || voter.tail().isAttaching()
@@ -150,7 +158,7 @@ public final class Resharding implements LeaderTask {
       voter.append(new Command.Remap(missing.get()), out);
       lacksFloor |= voter.tail().ownership().hasReceivedKeys();
       voter.close(KeyRange.NONE, out);
-      source = new MigrationSource(group, shardState, voter, random);
+      source = new MigrationSource(group, shardState, voter, checkpoints, random);
     } else if (planned.isPresent()) {
       voter.append(new Command.Remap(planned.get()), out);
     } else if (isNewerThanLog(group.map()) && isMergeWithdrawn()) {

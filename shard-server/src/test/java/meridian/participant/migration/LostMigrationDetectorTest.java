@@ -759,6 +759,7 @@ class LostMigrationDetectorTest {
     fixture.chooseAll();
     var piece = new CopyKeys(SHARD, ELSEWHERE, 1, 0, new Command.Import(List.of(), Timestamp.ZERO));
     rebuild();
+    assertTrue(fixture.take(TargetReply.class).stream().noneMatch(TargetReply::isDone));
     fixture.from(PEER, piece);
     assertFalse(fixture.takeOne(TargetReply.class).isDone());
 

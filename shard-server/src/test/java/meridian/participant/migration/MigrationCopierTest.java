@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -17,9 +18,13 @@ import meridian.entry.Command.Import.Row;
 import meridian.entry.LogEntry;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.RacingFlush;
@@ -30,6 +35,7 @@ import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
 import meridian.validation.LogTail;
 import meridian.validation.ScanBudget;
+import meridian.validation.WorkLimits;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a copy revives no deleted value. The horizon is frozen during the copy, but flushes
@@ -56,6 +62,58 @@ class MigrationCopierTest {
       racing.endAfter(reads, versions.flush(shardState.tables()));
       assertEquals(
           live, new MigrationCopier(shardState, KeyRange.ALL).next().rows(), reads + " reads");
+    }
+  }
+
+  /// H21: leaders change at random, while commits arrive out of the order of their timestamps.
+  @Test
+  void aResumedCopyDeliversEveryVersionInOrder() {
+    var limits = WorkLimits.DEFAULT;
+    for (int seed = 0; seed < 40; seed++) {
+      var random = new Random(seed);
+      var versions = new VersionStore(SHARD, new MemoryDisk(new WireRecordFormat()).openState());
+      var state = new ShardState(SHARD, versions, ShardMetadata.empty());
+      Map<Key, List<Timestamp>> source = new TreeMap<>();
+      Map<Key, List<Timestamp>> target = new TreeMap<>();
+      Value large = Value.wrap(new byte[300_000]);
+      Optional<MigrationCopier> copy = Optional.empty();
+      long closed = 0;
+      for (int step = 0; step < 70 || !copy.orElseThrow().isDone(); step++) {
+        if (step == 30 || (step > 30 && step < 70 && random.nextInt(6) == 0)) {
+          copy =
+              Optional.of(
+                  new MigrationCopier(
+                      state, KeyRange.ALL, copy.map(old -> old.checkpoint(0)), limits));
+        } else if (step < 30 || (step < 70 && random.nextBoolean())) {
+          Key key = Key.utf8("k" + random.nextInt(9));
+          List<Timestamp> history = source.computeIfAbsent(key, _ -> new ArrayList<>());
+          long floor = Math.max(closed, history.isEmpty() ? 0 : history.getLast().packed());
+          var ts = new Timestamp(floor + 1 + random.nextInt(9));
+          history.add(ts);
+          write(state, new Row(key, ts, Optional.of(large)));
+          TxnPart part =
+              TxnPart.of(
+                  new TxnId(ts, 1, step, 0),
+                  SHARD,
+                  ts,
+                  ts,
+                  NodeId.NONE,
+                  List.of(SHARD),
+                  List.of(),
+                  List.of(new Write.Put(key, large)));
+          copy.ifPresent(running -> running.written(part, ts));
+          closed += random.nextInt(4);
+          apply(state, new Command.ClosedTimestamp(new Timestamp(closed)));
+        } else {
+          for (Row row : copy.orElseThrow().next().rows()) {
+            List<Timestamp> history = target.computeIfAbsent(row.key(), _ -> new ArrayList<>());
+            if (history.isEmpty() || row.ts().isAfter(history.getLast())) {
+              history.add(row.ts());
+            }
+          }
+        }
+      }
+      assertEquals(source, target, "seed " + seed);
     }
   }
 

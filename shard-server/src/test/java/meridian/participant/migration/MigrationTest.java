@@ -69,6 +69,7 @@ class MigrationTest {
   private final LeaderFixture fixture = new LeaderFixture(Settings.DEFAULT, LeaderFixture.FAST);
   private final List<Command.Import.Row> copied = new ArrayList<>();
   private NodeId targetLeader = PEER;
+  private boolean isTargetNeverRebuilt;
 
   private static ShardMap plan(KeyRange keys) {
     return LAYOUT
@@ -93,9 +94,15 @@ class MigrationTest {
 
   private void acceptPieces() {
     for (CopyKeys m : fixture.take(CopyKeys.class)) {
-      copied.addAll(m.piece().rows());
-      fixture.from(targetLeader, new TargetReply(SHARD, m.id(), true, targetLeader));
+      accept(m);
     }
+  }
+
+  private void accept(CopyKeys m) {
+    copied.addAll(m.piece().rows());
+    fixture.from(
+        targetLeader,
+        new TargetReply(SHARD, m.id(), true, targetLeader, false, isTargetNeverRebuilt));
   }
 
   private KeysMigrated cede(ShardMap planned) {
@@ -270,6 +277,118 @@ class MigrationTest {
     assertEquals(arrived.stream().sorted().toList(), arrived);
   }
 
+  /// Begins to copy the keys `h0` to `h7`, each in a chunk of its own, and confirms the first few.
+  private void beginLongCopy() {
+    isTargetNeverRebuilt = true;
+    IntStream.range(0, 8).forEach(i -> fixture.written("h" + i, "v".repeat(1 << 20)));
+    pass(10);
+    begin(PLANNED);
+    copyFor(3);
+    assertTrue(copied.size() > 2 && copied.size() < 8, copied.size() + " rows");
+  }
+
+  private long copiesOf(String key) {
+    return copied.stream().filter(row -> row.key().equals(Key.utf8(key))).distinct().count();
+  }
+
+  /// Completes the copy, and returns how many rows of `h0` the target has received in all.
+  private long finishLongCopy() {
+    copyFor(15);
+    assertTrue(hasCeded());
+    IntStream.range(0, 8).forEach(i -> assertTrue(copiesOf("h" + i) > 0, "h" + i));
+    return copied.stream().filter(row -> row.key().equals(Key.utf8("h0"))).count();
+  }
+
+  /// The next leader has heard all checkpoints, and the chunks in flight are lost.
+  private void changeSourceLeader() {
+    fixture.depose();
+    fixture.take(ParticipantMessage.KeysCopied.class).forEach(m -> fixture.from(PEER, m));
+    fixture.take(CopyKeys.class);
+    fixture.leadAgain();
+    fixture.chooseAll();
+  }
+
+  /// H21.
+  @Test
+  void aCopyContinuesWithTheTargetsNextLeader() {
+    beginLongCopy();
+    targetLeader = OTHER_PEER;
+    assertEquals(1, finishLongCopy());
+  }
+
+  /// H21.
+  @Test
+  void aCopyStartsOverAfterARebuildOfItsTarget() {
+    beginLongCopy();
+    isTargetNeverRebuilt = false;
+    assertEquals(2, finishLongCopy());
+  }
+
+  /// H21.
+  @Test
+  void theSourcesNextLeaderResumesTheCopy() {
+    beginLongCopy();
+    fixture.written("g", "behind the scan");
+    fixture.written("h1", "again");
+    changeSourceLeader();
+    assertEquals(1, finishLongCopy());
+    assertEquals(1, copiesOf("g"));
+    assertEquals(2, copiesOf("h1"));
+  }
+
+  /// H21.
+  @Test
+  void noCopyIsResumedIntoARebuiltTarget() {
+    beginLongCopy();
+    changeSourceLeader();
+    isTargetNeverRebuilt = false;
+    assertEquals(2, finishLongCopy());
+  }
+
+  /// H21.
+  @Test
+  void aCheckpointCoversNoChunkInFlight() {
+    beginLongCopy();
+    IntStream.range(0, 6).forEach(_ -> fixture.pass(500_000));
+    changeSourceLeader();
+    assertEquals(1, finishLongCopy());
+  }
+
+  @Test
+  void noCheckpointIsSentBeforeTheUpgradeIsFinished() {
+    fixture.usePreviousVersion();
+    beginLongCopy();
+    assertEquals(List.of(), fixture.take(ParticipantMessage.KeysCopied.class));
+  }
+
+  /// H20.
+  @Test
+  void aRequestIsRepeatedAsSoonAsTheTargetHasANewLeader() {
+    begin(PLANNED);
+    CopyKeys lost = fixture.takeOne(CopyKeys.class);
+    fixture.from(OTHER_PEER, new TargetReply(SHARD, TargetReply.ALL_REQUESTS, false, OTHER_PEER));
+    fixture.pass(STEP);
+    assertEquals(
+        List.of(OTHER_PEER),
+        fixture.sent.stream()
+            .filter(send -> send.message().equals(lost))
+            .map(send -> send.to())
+            .toList());
+  }
+
+  /// H20.
+  @Test
+  void aTargetsNewLeaderTellsTheSourceOnce() {
+    awaitKeys();
+    fixture.depose();
+    fixture.leadAgain();
+    fixture.pass(STEP);
+    fixture.pass(STEP);
+    assertEquals(
+        List.of(new TargetReply(TARGET, TargetReply.ALL_REQUESTS, false, SELF)),
+        fixture.take(TargetReply.class));
+  }
+
   @Test
   void aSlowStepIsFollowedByAnEqualPause() {
     IntStream.range(0, 2).forEach(i -> fixture.written("h" + i, "v".repeat(1 << 20)));
@@ -397,8 +516,8 @@ class MigrationTest {
     assertFalse(isWithdrawn());
   }
 
-  /// H10: the copy restarts and catches up for each leader of the target. If that always counted as
-  /// progress, the plan would never be withdrawn.
+  /// H10: the copy restarts and catches up for each leader of a rebuilt target. If that always
+  /// counted as progress, the plan would never be withdrawn.
   @Test
   void closuresAreCountedAcrossLeadersOfTheTarget() {
     beginWithUndecidedKey();

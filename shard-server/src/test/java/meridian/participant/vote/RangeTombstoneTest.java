@@ -325,33 +325,52 @@ class RangeTombstoneTest {
     assertTrue(copy.isConverging());
   }
 
-  /// H10: after three overflows, a copy no longer counts as progressing, or its migration would
-  /// never be withdrawn. A chunk holds two of the three values.
+  /// H22: a chunk holds two of the original values.
   @Test
-  void aCopyThatHasOverflowedThreeTimesEarnsNoCredit() {
-    assertTrue(convergesAfterOverflows(2));
-    assertFalse(convergesAfterOverflows(3));
+  void aCopyKeepsItsProgressThroughBursts() {
+    putKeys("f", 12, "v".repeat(600_000));
+    var copy = new MigrationCopier(fixture.shardState(), KeyRange.ALL);
+    List<Command.Import.Row> rows = new ArrayList<>(copy.next().rows());
+    for (int burst = 0; burst < 4; burst++) {
+      fixture.skip(100_000);
+      overflow(copy);
+      commitDuring(copy, put("a", "v"), put("e", "v"));
+      rows.addAll(copy.next().rows());
+      assertTrue(copy.isConverging());
+    }
+    while (!copy.isDone()) {
+      rows.addAll(copy.next().rows());
+    }
+    assertEquals(1 + 12 + 4 * 2, rows.size());
+    assertEquals(rows.size(), rows.stream().distinct().count());
   }
 
-  private boolean convergesAfterOverflows(int overflows) {
-    KeyRange keys = KeyRange.prefix(Key.utf8("e" + overflows));
-    var copy = new MigrationCopier(fixture.shardState(), keys);
-    Write[] deletions =
-        IntStream.rangeClosed(0, 1_000)
-            .mapToObj(
-                i ->
-                    new Write.DeleteRange(
-                        KeyRange.prefix(Key.utf8("e" + overflows + "/" + i + "/"))))
-            .toArray(Write[]::new);
-    for (int i = 1; i <= overflows; i++) {
-      assertEquals(List.of(), copy.next().rows());
-      if (i == overflows) {
-        putKeys("e" + overflows, 3, "v".repeat(600_000));
-      }
-      copy.written(fixture.part(fixture.txn(), List.of(), deletions), fixture.clock());
-    }
+  /// H22: the early commit is applied while the scan of the overflow has yet to reach its key.
+  @Test
+  void theScanOfAnOverflowFindsACommitWithAnEarlierTimestamp() {
+    var copy = new MigrationCopier(fixture.shardState(), KeyRange.ALL);
+    assertEquals(1, copy.next().rows().size());
+    TxnPart early = fixture.prepared(fixture.txn(), List.of(), put("e5", "early"));
+    Timestamp ts = fixture.ts(early.txn());
+    fixture.skip(100_000);
+    overflow(copy);
+    String large = "v".repeat(600_000);
+    commitDuring(copy, put("e1", large), put("e2", large), put("e9", large));
     assertEquals(2, copy.next().rows().size());
-    return copy.isConverging();
+    fixture.commit(early.txn(), ts);
+    fixture.chooseAll();
+    copy.written(early, ts);
+    assertEquals(
+        List.of("e5", "e9"), copy.next().rows().stream().map(row -> row.key().toUtf8()).toList());
+  }
+
+  /// Fills a copy's backlog with ranges that have no keys.
+  private void overflow(MigrationCopier copy) {
+    Write[] deletions =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> new Write.DeleteRange(KeyRange.prefix(Key.utf8("d/" + i + "/"))))
+            .toArray(Write[]::new);
+    copy.written(fixture.part(fixture.txn(), List.of(), deletions), fixture.clock());
   }
 
   @Test
