@@ -299,10 +299,14 @@ class MigrationTest {
     return copied.stream().filter(row -> row.key().equals(Key.utf8("h0"))).count();
   }
 
+  private void hearCheckpoints() {
+    fixture.take(ParticipantMessage.KeysCopied.class).forEach(m -> fixture.from(PEER, m));
+  }
+
   /// The next leader has heard all checkpoints, and the chunks in flight are lost.
   private void changeSourceLeader() {
     fixture.depose();
-    fixture.take(ParticipantMessage.KeysCopied.class).forEach(m -> fixture.from(PEER, m));
+    hearCheckpoints();
     fixture.take(CopyKeys.class);
     fixture.leadAgain();
     fixture.chooseAll();
@@ -328,6 +332,7 @@ class MigrationTest {
   @Test
   void theSourcesNextLeaderResumesTheCopy() {
     beginLongCopy();
+    hearCheckpoints();
     fixture.written("g", "behind the scan");
     fixture.written("h1", "again");
     changeSourceLeader();
