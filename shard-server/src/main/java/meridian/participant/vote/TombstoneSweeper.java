@@ -61,7 +61,7 @@ public final class TombstoneSweeper implements LeaderTask {
 
   private long dueMicros;
 
-  /// Whether, at the last step, tombstones that await the horizon took half of the limit.
+  /// [#retainsHalf] as of the last step. Computing it for each vote would visit all tombstones.
   private boolean isCrowded;
 
   /// The damaged keys at which a pass has last failed. The store may not have found them yet.
@@ -75,6 +75,7 @@ public final class TombstoneSweeper implements LeaderTask {
     this.shardState = shardState;
     this.voter = voter;
     this.slotLogged = group.log().slotLast();
+    this.isCrowded = retainsHalf();
     for (long slot = shardState.slot() + 1; slot <= slotLogged; slot++) {
       if (group.log().get(slot).command() instanceof Command.Sweep sweep) {
         unapplied.logged(slot, sweep);
@@ -87,6 +88,10 @@ public final class TombstoneSweeper implements LeaderTask {
     return retainedBytes()
             + part.deletedRanges().stream().mapToLong(RangeTombstone::sizeBytes).sum()
         <= TOMBSTONE_BYTES_MAX;
+  }
+
+  private boolean retainsHalf() {
+    return retainedBytes() >= TOMBSTONE_BYTES_MAX / 2;
   }
 
   /// The size of the tombstones that stay until the horizon has passed them.
@@ -189,7 +194,7 @@ public final class TombstoneSweeper implements LeaderTask {
     if (tombstones.isEmpty() || now.monotonicMicros() < dueMicros || !maySweep()) {
       return;
     }
-    isCrowded = retainedBytes() >= TOMBSTONE_BYTES_MAX / 2;
+    isCrowded = retainsHalf();
     if (tombstones.stream().anyMatch(one -> !one.unswept().isEmpty()) && !group.tryScan(now)) {
       return;
     }

@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Decision;
@@ -380,6 +381,29 @@ class StageTest {
 
     assertEquals(Map.of("a", "2", "b", "6"), values(leader));
     assertEquals(Map.of("a", "1", "b", "5", "c", "1"), values(leader, ts, false));
+  }
+
+  /// X19: forty tombstones with long bounds take more than half of the limit.
+  @Test
+  void aVoteAwaitsTheSweepOfItsKeysIfManyTombstonesAreRetained() {
+    List<String> keys = IntStream.range(10, 50).mapToObj(i -> "b" + i + "z".repeat(4_000)).toList();
+    keys.forEach(key -> leader.written(key, "hidden"));
+    leader.inherited(keys.stream().map(key -> deleteRange(key, key + "z")).toArray(Write[]::new));
+    leader.inherited(keys.stream().map(key -> put(key, "not swept")).toArray(Write[]::new));
+    for (int step = 0; step < 4; step++) {
+      leader.pass(60_000);
+      leader.chooseAll();
+    }
+    leader.prepare(
+        leader.part(leader.txn(), List.of(LeaderFixture.SHARD), List.of(), deleteRange("a", "b")));
+    leader.chooseAll();
+    stage.write(put("a", "1"));
+    assertEquals(List.of(), leader.about(stage.vote(stage.receipt())));
+
+    leader.pass(60_000);
+    leader.chooseAll();
+
+    assertTrue(leader.isPrepared(stage.vote(stage.receipt())));
   }
 
   @Test
