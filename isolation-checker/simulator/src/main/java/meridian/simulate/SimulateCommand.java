@@ -24,11 +24,9 @@ import meridian.simulate.fixed.Simulation;
 import meridian.simulate.large.LargeSimulation;
 import meridian.simulate.latency.HeatMap;
 import meridian.simulate.latency.LatencySimulation;
-import meridian.simulate.ledger.LedgerChecks;
 import meridian.simulate.network.NetworkSimulation;
 import meridian.simulate.report.SimulationFailed;
 import meridian.simulate.report.Summary;
-import meridian.simulate.workload.etcd.EtcdWorkload;
 import meridian.terminal.DurationConverter;
 import meridian.terminal.FormatConverter;
 import meridian.terminal.StatusLine;
@@ -361,8 +359,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     for (String other : List.of("--swarm", "--workload", "--nodes", "--reshard", "--electorate")) {
       boolean isAddition =
-          other.equals("--workload")
-              && List.of(LedgerChecks.WORKLOAD, EtcdWorkload.NAME).contains(workload);
+          other.equals("--workload") && ControlSimulation.ADDITIONS.contains(workload);
       if (isControl && !isAddition && spec.commandLine().getParseResult().hasMatchedOption(other)) {
         throw wrong("--control draws its own cluster and workload: omit " + other);
       }

@@ -33,11 +33,19 @@ final class ControlClients {
 
   private static final int GATEWAYS = 3;
 
+  /// The same for the first client of a crowd. Each further one adds [#OWN_FROM].
+  private static final long CROWD_FROM = 10 * OWN_FROM;
+
+  private static final int CROWD = 6;
+
   private final ControlCluster cluster;
   private final World world;
   private final SimClients running;
   private final List<NodeId> roaming;
-  private final List<NodeId> gateways = new ArrayList<>();
+
+  /// The clients that fail over between nodes, and were added during the run.
+  private final List<NodeId> extras = new ArrayList<>();
+
   private Optional<EtcdWorkload> etcd = Optional.empty();
   private boolean trustsClocks;
   private boolean hasWatchers;
@@ -93,7 +101,7 @@ final class ControlClients {
 
   /// Restarts the clients that fail over, so that they use the current set of nodes.
   void reconnect() {
-    Stream.concat(roaming.stream(), gateways.stream())
+    Stream.concat(roaming.stream(), extras.stream())
         .map(world::machine)
         .forEach(
             machine -> {
@@ -114,8 +122,23 @@ final class ControlClients {
     etcd = Optional.of(workload);
     for (NodeId founder : cluster.plan().founders().stream().limit(GATEWAYS).toList()) {
       var id = new NodeId(GATEWAYS_FROM + founder.number());
-      gateways.add(id);
+      extras.add(id);
       cluster.addMachine(id, new SimStores(false), boot -> startGateway(boot, workload)).boot();
+    }
+  }
+
+  /// Starts further clients in one region, so that each shard gets several requests at a time.
+  void addCrowd() {
+    long home = cluster.plan().founders().first().number();
+    for (int i = 0; i < CROWD; i++) {
+      var id = new NodeId(CROWD_FROM + i * OWN_FROM + home);
+      extras.add(id);
+      cluster
+          .addMachine(
+              id,
+              new SimStores(false),
+              boot -> running.start(boot, nearest(id), cluster.plan().workload(), false))
+          .boot();
     }
   }
 

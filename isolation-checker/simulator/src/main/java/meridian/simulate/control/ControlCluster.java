@@ -25,10 +25,12 @@ public final class ControlCluster extends SimulatedCluster {
 
   private static final long NEAR_MICROS = 100;
   private static final long OFFSET_MICROS_MAX = 2_000;
+  private static final long BUNCH_MICROS = 500_000;
 
   private final ControlPlan plan;
   private final ControlClients clients;
   private final Map<NodeId, NodeId> serverOfSibling = new TreeMap<>();
+  private long bunchMicros;
 
   public ControlCluster(long seed, ControlPlan plan, Trace trace) {
     super(seed, plan, plan.profile(), plan.mix(), trace);
@@ -76,8 +78,16 @@ public final class ControlCluster extends SimulatedCluster {
 
   /// Starts a node on a new machine, and its client.
   void add(NodeMachine machine) {
-    addMachine(machine.id(), machine, place(machine)).boot();
+    Machine added = addMachine(machine.id(), machine, place(machine));
+    added.bunchRequests(bunchMicros);
+    added.boot();
     clients.added(machine.id());
+  }
+
+  /// Makes requests reach all present and future nodes in bunches, so that they form groups.
+  void bunchRequests() {
+    bunchMicros = BUNCH_MICROS;
+    nodes().forEach(node -> world().machine(node).bunchRequests(bunchMicros));
   }
 
   void addSibling(NodeId server, NodeMachine machine) {

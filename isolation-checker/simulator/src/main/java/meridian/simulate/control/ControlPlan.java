@@ -23,6 +23,7 @@ import meridian.simulate.cluster.RandomResourceLimits;
 import meridian.simulate.fault.DisruptionKind;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.workload.ListAppendWorkload;
+import meridian.simulate.workload.RegisterWorkload;
 import meridian.simulate.workload.StandardWorkloads;
 import meridian.simulate.workload.Workload;
 
@@ -86,6 +87,21 @@ public record ControlPlan(
         chance.pick(StandardWorkloads.all()),
         chance.pick(List.of(THINK_MICROS_MAX / 3, THINK_MICROS_MAX)),
         chance.flip());
+  }
+
+  /// Returns a copy in which most votes can join a group: they rarely conflict, and none takes the
+  /// fast path (rule E6).
+  ControlPlan forGroups() {
+    return new ControlPlan(
+        firstMap,
+        layout,
+        tuning.withFastPath(FastPathSettings.OFF),
+        farMicros,
+        profile,
+        mix,
+        RegisterWorkload.blind(),
+        THINK_MICROS_MAX,
+        mixesLevels);
   }
 
   /// A new cluster without faults.

@@ -30,6 +30,12 @@ import meridian.simulate.workload.etcd.EtcdWorkload;
 /// injected faults. Afterwards every planned change must finish, every node must serve requests,
 /// and the clients' history must be strictly serializable.
 public final class ControlSimulation {
+  private static final String GROUPS = "groups";
+
+  /// The workloads that can be added to a run. That of groups has the ledger too.
+  public static final List<String> ADDITIONS =
+      List.of(LedgerChecks.WORKLOAD, EtcdWorkload.NAME, GROUPS);
+
   private static final int EPISODES_MAX = 4;
 
   /// The number of random episodes that a run omits if it replaces all servers. The replacement is
@@ -50,19 +56,20 @@ public final class ControlSimulation {
 
   /// Runs and checks one seed, optionally with leaderless shards of the given number of replicas.
   ///
-  /// @param addition `ledger` or `etcd` adds that workload to the drawn one
+  /// @param addition one of [#ADDITIONS], or any other text for none
   public static Summary run(
       long seed,
       String addition,
       Optional<Integer> leaderless,
       Optional<Consumer<String>> printer) {
-    boolean hasLedger = addition.equals(LedgerChecks.WORKLOAD);
-    boolean hasEtcd = addition.equals(EtcdWorkload.NAME);
+    boolean hasGroups = addition.equals(GROUPS);
+    boolean hasLedger = hasGroups || addition.equals(LedgerChecks.WORKLOAD);
     SeededRandom chance = new SeededRandom(seed).split("plan");
+    ControlPlan plan = ControlPlan.draw(chance, leaderless);
     ControlCluster cluster =
         new ControlCluster(
             seed,
-            ControlPlan.draw(chance, leaderless),
+            hasGroups ? plan.forGroups() : plan,
             printer.map(Trace::to).orElseGet(Trace::silent));
 
     if (new SeededRandom(seed).split("tiny blocks").percent(50)) {
@@ -79,7 +86,7 @@ public final class ControlSimulation {
           storesPolicies,
           hasWatchers(seed, cluster.plan()),
           seed % 3 != 0,
-          hasEtcd);
+          addition);
       long presents = cluster.oracles().promises().clockBasedReads();
       cluster.world().tally().count("reads of the present by the clock", presents);
       return Summary.of(seed, "control", cluster);
@@ -89,7 +96,7 @@ public final class ControlSimulation {
           String.valueOf(failure.getMessage()),
           "meridian simulate --control --seed "
               + seed
-              + (hasLedger || hasEtcd ? " --workload " + addition : "")
+              + (ADDITIONS.contains(addition) ? " --workload " + addition : "")
               + leaderless.map(replicas -> " --leaderless " + replicas).orElse(""),
           failure);
     } finally {
@@ -111,7 +118,9 @@ public final class ControlSimulation {
       boolean storesPolicies,
       boolean hasWatchers,
       boolean hasSiblings,
-      boolean hasEtcd) {
+      String addition) {
+    boolean hasEtcd = addition.equals(EtcdWorkload.NAME);
+    boolean hasGroups = addition.equals(GROUPS);
     SimOperator operator = new SimOperator(cluster, DEADLINE_MICROS);
     ControlFaults faults = new ControlFaults(cluster, operator);
     AdminEpisodes episodes = new AdminEpisodes(cluster, operator, faults);
@@ -134,6 +143,11 @@ public final class ControlSimulation {
     if (hasEtcd) {
       operator.finishUpgrade();
       cluster.clients().addEtcdGateways();
+    }
+    if (hasGroups) {
+      operator.finishUpgrade();
+      cluster.clients().addCrowd();
+      cluster.bunchRequests();
     }
     // Run the empty-disk scenarios first: a cluster accepts an empty disk only before any
     // membership change.
@@ -178,7 +192,7 @@ public final class ControlSimulation {
     var leaderRegion = new LeaderRegionEpisode(cluster, operator);
     leaderRegion.playSometimes();
     SeededRandom disasters = chance.split("disaster");
-    for (int percent = hasEtcd ? 90 : 30;
+    for (int percent = hasEtcd || hasGroups ? 90 : 30;
         !hasWatchers && disasters.percent(percent);
         percent /= 3) {
       episodes.play(Kind.DISASTER);

@@ -217,7 +217,7 @@ public final class Simulation {
   /// The step by which the work phase is extended while there are too few commits.
   private static final long EXTENSION = 10 * SECONDS;
 
-  private static final long BUNCH_MICROS = 100 * MILLIS;
+  private static final long BUNCH_MICROS = 200 * MILLIS;
   private static final long CALM = 6 * SECONDS;
   private static final long CHANGES_AT_MOST = 30 * SECONDS;
   private static final long RECOVERY = 12 * SECONDS;
@@ -288,15 +288,13 @@ public final class Simulation {
     this.phases = cluster.clients().phases();
     options.leaderless().ifPresent(_ -> cluster.clients().demandCeilings());
     if (options.includes(SimWatcher.WORKLOAD)) {
-      cluster.addWatchers(mixed.isPresent() ? 1 : 2);
+      cluster.addWatchers(options.workload().equals(SimWatcher.WORKLOAD) ? 2 : 1);
     }
     if (plan.isSwarm() && chance.split("tiny blocks").percent(50)) {
       cluster.codec().useTinyBlocks();
     }
     this.world = cluster.world();
-    if (options.workload().equals(Options.GROUPS)) {
-      plan.nodes().forEach(node -> world.machine(node).bunchRequests(BUNCH_MICROS));
-    }
+    bunchRequests(options.workload().equals(Options.GROUPS) ? BUNCH_MICROS : 0);
     this.oracles = cluster.oracles();
     world.observe(handovers);
 
@@ -437,8 +435,9 @@ public final class Simulation {
       // Those with few conflicts are listed more often, since a waiting vote stays out of its
       // group.
       return List.of(
-          RegisterWorkload.sparse(),
-          RegisterWorkload.sparse(),
+          RegisterWorkload.blind(),
+          RegisterWorkload.blind(),
+          RegisterWorkload.blind(),
           RegisterWorkload.sparse(),
           BankWorkload.ofPrograms(),
           BankWorkload.ofPrograms(),
@@ -563,6 +562,7 @@ public final class Simulation {
       runFor(100 * MILLIS);
     }
     phases.stop();
+    bunchRequests(0);
     await(CHANGES_AT_MOST, changes::unfinished);
     awaitClients();
     await(RECOVERY, new AvailabilityProbe(world, plan, cluster.map().shardMap())::unanswered);
@@ -600,6 +600,10 @@ public final class Simulation {
       runFor(Math.max(0, oracles.clocks().settledMicros() - world.nowMicros()));
     }
     return verifyRun();
+  }
+
+  private void bunchRequests(long periodMicros) {
+    plan.nodes().forEach(node -> world.machine(node).bunchRequests(periodMicros));
   }
 
   /// Whether faults may begin. Every group must have started first, which it can do only while all

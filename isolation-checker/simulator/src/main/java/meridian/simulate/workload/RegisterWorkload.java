@@ -15,11 +15,17 @@ public final class RegisterWorkload implements Workload {
   private static final int OPS_MAX = 4;
 
   private final List<Key> registers;
+  private final boolean isBlind;
   private long written;
 
   /// @param registers the keys of all registers
   private RegisterWorkload(List<Key> registers) {
+    this(registers, false);
+  }
+
+  private RegisterWorkload(List<Key> registers, boolean isBlind) {
     this.registers = List.copyOf(registers);
+    this.isBlind = isBlind;
   }
 
   /// Returns a workload with a few registers spread over all shards.
@@ -36,6 +42,12 @@ public final class RegisterWorkload implements Workload {
         IntStream.rangeClosed('a', 'z')
             .mapToObj(letter -> Key.utf8((char) letter + "/register"))
             .toList());
+  }
+
+  /// Returns a workload whose transactions only read or only write, and at most two registers. Such
+  /// requests rarely wait for a lock, so most of them join a group.
+  public static RegisterWorkload blind() {
+    return new RegisterWorkload(sparse().registers, true);
   }
 
   /// Returns a workload with one register per shard, for maximum contention.
@@ -58,13 +70,13 @@ public final class RegisterWorkload implements Workload {
 
   @Override
   public Script next(SeededRandom chance) {
-    int count = (int) chance.between(1, OPS_MAX);
+    int count = (int) chance.between(1, isBlind ? 2 : OPS_MAX);
     List<Key> keys = new ArrayList<>();
     List<Boolean> writes = new ArrayList<>();
     boolean isRead = chance.percent(25);
     for (int i = 0; i < count; i++) {
       keys.add(chance.pick(registers));
-      writes.add(!isRead && chance.flip());
+      writes.add(!isRead && (isBlind || chance.flip()));
     }
     boolean together = chance.percent(40) && !writes.contains(true);
     return new Script() {
