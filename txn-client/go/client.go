@@ -67,6 +67,7 @@ func ConnectList(ctx context.Context, gateways []string, config Config) (*Client
 		TLSClientConfig:     config.TLS,
 		TLSHandshakeTimeout: attemptMax,
 		MaxIdleConnsPerHost: 64,
+		ReadBufferSize:      64 << 10, // the default takes a system call for each 4 KiB
 		IdleConnTimeout:     time.Minute,
 		// No HTTP/2, where cancelling a request would keep its silent connection in use.
 		TLSNextProto: map[string]func(string, *tls.Conn) http.RoundTripper{},

@@ -108,7 +108,7 @@ func (e *exchange) read(limit time.Duration) (*message, *failure) {
 	var m message
 	line, err := e.lines.ReadBytes('\n')
 	if err == nil {
-		err = json.Unmarshal(line, &m)
+		err = m.decode(line)
 	}
 	switch {
 	case err == nil && m.Error != nil && m.Error.Reason != "":
