@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.gateway.http.ConnectionLimiter;
 import meridian.gateway.http.PortLoop;
 
 /// Writes the response of a call. A large message is written in chunks by a thread that waits for
-/// each to leave, so a slow reader holds only one message. The transfer timeout applies to each
+/// them to leave, so a slow reader holds only one message. The transfer timeout applies to each
 /// chunk.
 final class Responder {
   private final PortLoop loop;
@@ -79,8 +79,7 @@ final class Responder {
 
   /// Writes a message of a stream, and blocks until it has left.
   void send(Message message) {
-    Consumer<Buffer> sender = sender(true);
-    sender.accept(ChunkedEncoder.encode(encoding, message, sender));
+    writeInChunks(message, true, rest -> encoding.send(request.response(), rest, true));
   }
 
   /// Writes the only message, and reports whether it has left. Must be called on the event loop.
@@ -102,27 +101,39 @@ final class Responder {
   }
 
   private boolean finishInChunks(Message message) {
-    Buffer rest = ChunkedEncoder.encode(encoding, message, sender(false));
-    write(() -> encoding.finish(request.response(), rest));
+    writeInChunks(message, false, rest -> encoding.finish(request.response(), rest));
     return !isClosed;
   }
 
-  private Consumer<Buffer> sender(boolean isStream) {
-    return chunk -> write(() -> encoding.send(request.response(), chunk, isStream));
+  /// @param last writes the last chunk
+  private void writeInChunks(
+      Message message, boolean isStream, Function<Buffer, Future<Void>> last) {
+    var window = new ChunkWindow<CompletableFuture<Boolean>>(this::await);
+    Buffer rest =
+        ChunkedEncoder.encode(
+            encoding,
+            message,
+            chunk -> window.add(write(() -> encoding.send(request.response(), chunk, isStream))));
+    window.add(write(() -> last.apply(rest)));
+    window.drain();
   }
 
-  private void write(Supplier<Future<Void>> output) {
-    if (isClosed) {
-      return;
-    }
+  /// Starts a write on the event loop, and reports whether it succeeds.
+  private CompletableFuture<Boolean> write(Supplier<Future<Void>> output) {
     var written = new CompletableFuture<Boolean>();
-    loop.context()
-        .runOnContext(
-            _ ->
-                PortLoop.catching(output)
-                    .onComplete(result -> written.complete(result.succeeded())));
+    if (!isClosed) {
+      loop.context()
+          .runOnContext(
+              _ ->
+                  PortLoop.catching(output)
+                      .onComplete(result -> written.complete(result.succeeded())));
+    }
+    return written;
+  }
+
+  private void await(CompletableFuture<Boolean> written) {
     try {
-      if (!written.get(loop.transferTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!isClosed && !written.get(loop.transferTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
         isClosed = true;
       }
     } catch (InterruptedException | ExecutionException | TimeoutException stalled) {
