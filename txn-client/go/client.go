@@ -93,7 +93,13 @@ func (c *Client) Close() { c.transport.close() }
 
 // Reading returns a view with another read level, such as "max-staleness 5s".
 func (c *Client) Reading(level string) Reader {
-	return Reader{c.transport.call, func(string) fields { return fields{"reads": level} }}
+	return Reader{c.transport.call, func(call string) fields {
+		if call == "count" {
+			return fields{"reads": level}
+		}
+		// Only a transaction needs the tokens, for which the gateway would hash every row.
+		return fields{"reads": level, "omitSeen": true}
+	}}
 }
 
 // EstimateSize estimates the bytes in a range from the servers' indexes.

@@ -339,6 +339,8 @@ class AsyncClient:
 
     def _read(self, reads: str, limits: Limits) -> _reader.Read:
         async def read(call: str, request: Json) -> Json:
-            return (await self._transport.call(call, {"reads": reads} | request, limits)).first
+            # Only a transaction needs the tokens, for which the gateway would hash every row.
+            options = {"reads": reads} | ({} if call == "count" else {"omitSeen": True})
+            return (await self._transport.call(call, options | request, limits)).first
 
         return read

@@ -192,6 +192,9 @@ export class Client extends Reader {
 }
 
 function readThrough(transport: Transport, limits: Limits): Read {
-  return async (call, request) =>
-    (await transport.call<ReadResponses[typeof call]>(call, request, limits)).message;
+  return async (call, request) => {
+    // Only a transaction needs the tokens, for which the gateway would hash every row.
+    const body = call === "count" ? request : { ...request, omitSeen: true };
+    return (await transport.call<ReadResponses[typeof call]>(call, body, limits)).message;
+  };
 }

@@ -106,11 +106,13 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
     for (int i = 0; i < keys.size(); i++) {
       rows.get(i).ifPresent(row -> response.addRows(row.toMessage(format)));
       response.addFound(rows.get(i).isPresent());
-      response.addSeen(
-          ReadToken.of(
-                  KeyRange.point(keys.get(i)),
-                  stored.get(i).map(row -> List.of(row.entry())).orElse(List.of()))
-              .format());
+      if (!request.getOmitSeen()) {
+        response.addSeen(
+            ReadToken.of(
+                    KeyRange.point(keys.get(i)),
+                    stored.get(i).map(row -> List.of(row.entry())).orElse(List.of()))
+                .format());
+      }
     }
     return response;
   }

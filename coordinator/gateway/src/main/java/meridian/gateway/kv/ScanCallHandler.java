@@ -66,7 +66,10 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
         request.getLimitIsTotal()
             && request.hasLimit()
             && response.getRowsCount() == request.getLimit();
-    return new Answer(response.addSeen(page.seen()), bytes, page.next(passed).filter(_ -> !hasAll));
+    if (!request.getOmitSeen()) {
+      response.addSeen(page.seen());
+    }
+    return new Answer(response, bytes, page.next(passed).filter(_ -> !hasAll));
   }
 
   private ScanPage read(

@@ -66,6 +66,17 @@ class TransactionCallsTest extends TwoGateways {
   }
 
   @Test
+  void aReadCanOmitItsTokens() {
+    for (var read : Map.of("get", "{'keys': ['ready']", "scan", "{'prefix': 'ready'").entrySet()) {
+      JsonObject whole = api.ok(read.getKey(), read.getValue() + "}");
+      JsonObject bare = api.ok(read.getKey(), read.getValue() + ", 'omitSeen': true}");
+      assertEquals(1, whole.getJsonArray("seen").size());
+      assertEquals(0, bare.getJsonArray("seen").size());
+      assertEquals(whole.getJsonArray("rows"), bare.getJsonArray("rows"));
+    }
+  }
+
+  @Test
   void listingsAndKeysShowPendingWritesAndAreValidated() {
     var random = new Random(2);
     for (int round = 0; round < 30; round++) {
