@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand"
 	"net/http"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,6 +17,8 @@ const (
 	undoWait     = 500 * time.Millisecond
 	// A large commit gets more time for each byte.
 	timePerByte = 4 * time.Microsecond
+	// For so long, the version of a write lets the gateway commit later ones without a receipt.
+	recent = 10 * time.Second
 )
 
 var errClientClosed = &Error{"CLOSED", "the client is closed"}
@@ -26,6 +29,7 @@ type transport struct {
 	gateways  []string
 	http      *http.Transport
 	closing   atomic.Bool
+	lastWrite atomic.Pointer[sentWrite]
 	resources sync.Map // the open leases and streams, as keys
 
 	mutex          sync.Mutex
@@ -33,8 +37,25 @@ type transport struct {
 	session, epoch string
 }
 
+type sentWrite struct {
+	version int64
+	sentAt  time.Time
+}
+
 func (t *transport) write(ctx context.Context, call string, body fields) (*message, error) {
-	return t.call(ctx, call, merge(body, fields{"requestId": newID()}))
+	request := merge(body, fields{"requestId": newID()})
+	// The wall clock, because the monotonic one stops while the machine is suspended.
+	now := time.Now().Round(0)
+	if last := t.lastWrite.Load(); last != nil && (call == "put" || call == "delete") {
+		if age := now.Sub(last.sentAt); age >= 0 && age < recent {
+			request["recentVersion"] = strconv.FormatInt(last.version, 10)
+		}
+	}
+	response, err := t.call(ctx, call, request)
+	if err == nil && response.Version > 0 {
+		t.lastWrite.Store(&sentWrite{response.Version, now})
+	}
+	return response, err
 }
 
 func (t *transport) call(ctx context.Context, call string, body fields) (*message, error) {

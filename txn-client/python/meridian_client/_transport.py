@@ -25,6 +25,8 @@ ATTEMPT_SECONDS_MAX = 60.0
 # The gateway gets less time than the attempt, so that its answer can still arrive.
 GATEWAY_SHARE = 0.8
 UNDO_SECONDS = 0.5
+# For so long, the version of a write lets the gateway commit later ones without a receipt.
+RECENT_SECONDS = 10
 # A large commit gets more time, as if it were applied at this rate.
 BYTES_PER_SECOND_MIN = 250_000
 
@@ -56,12 +58,21 @@ class Transport:
         self._selector = Selector(len(gateways))
         self._session = ""
         self._epoch = ""
+        self._last_write = "", -math.inf  # its version, and when it was sent
         self._closing = Cancellation()
 
     async def write(self, call: str, body: Json, limits: Limits) -> Json:
         if not self._epoch:  # a repeat must name the epoch of the first attempt
             await self.call("status", {}, limits)
-        return (await self.call(call, body | {"requestId": str(uuid.uuid4())}, limits)).first
+        request = body | {"requestId": str(uuid.uuid4())}
+        # The wall clock, because the monotonic one stops while the machine is suspended.
+        now, (version, sent) = time.time(), self._last_write
+        if call in ("put", "delete") and 0 <= now - sent < RECENT_SECONDS:
+            request["recentVersion"] = version
+        response = (await self.call(call, request, limits)).first
+        if int(response.get("version", 0)) > 0:
+            self._last_write = response["version"], now
+        return response
 
     async def call(
         self, call: str, body: Json, limits: Limits, budget: float | None = None, wait: float = 0

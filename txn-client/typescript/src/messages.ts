@@ -32,6 +32,7 @@ export interface Message {
   session?: string;
   epoch?: string;
   token?: string;
+  version?: string;
 }
 
 interface ReadResponse extends Message {

@@ -14,6 +14,8 @@ const ATTEMPT_MS_MAX = 60_000;
 /** The gateway gets less time than the attempt, so that its answer can still arrive. */
 const GATEWAY_SHARE = 0.8;
 const UNDO_MS = 500;
+/** For so long, the version of a write lets the gateway commit later ones without a receipt. */
+const RECENT_MS = 10_000;
 /** A large commit gets more time, as if it were applied at this rate. */
 const BYTES_PER_MS_MIN = 250;
 /** Well within the hour for which the cluster recognizes a repeated write. */
@@ -51,6 +53,7 @@ export class Transport {
   readonly #selector: Selector<Gateway>;
   #session = "";
   #epoch = "";
+  #lastWrite = { version: "", sentAt: -Infinity };
   #isClosing = false;
 
   constructor(
@@ -62,7 +65,17 @@ export class Transport {
   }
 
   async write<M extends Message>(call: string, body: Fields, limits: Limits): Promise<M> {
-    return (await this.call<M>(call, { ...body, requestId: randomUUID() }, limits)).message;
+    const request: Fields = { ...body, requestId: randomUUID() };
+    // The wall clock, because the monotonic one stops while the machine is suspended.
+    const sentAt = Date.now();
+    const ageMs = sentAt - this.#lastWrite.sentAt;
+    if ((call === "put" || call === "delete") && ageMs >= 0 && ageMs < RECENT_MS) {
+      request.recentVersion = this.#lastWrite.version;
+    }
+    const { message } = await this.call<M>(call, request, limits);
+    const { version = "0" } = message;
+    if (Number(version) > 0) this.#lastWrite = { version, sentAt };
+    return message;
   }
 
   async call<M extends Message>(

@@ -70,6 +70,36 @@ class ClientProtocolIT {
   }
 
   @Test
+  void allCopiesOfAPutNameTheSameRecentVersion() {
+    each(
+        (_, gateway, db) -> {
+          gateway.on("delete", success("'version':'5'"));
+          db.call("delete", "key", "k");
+          gateway.on("put", DISCONNECT);
+          Handle put = db.begin("put", "key", "k", "value", "v");
+          Tasks.await("a repeat", () -> gateway.values("put", "firstEpoch").contains("first"));
+          gateway.on("add", success("'value':'1','version':'6'"));
+          db.call("add", "key", "k", "number", "1");
+          gateway.on("put", DISCONNECT, success("'version':'7'"));
+          put.result();
+          assertEquals(Set.of("5"), gateway.values("put", "recentVersion"));
+          assertFalse(gateway.requests("add").getFirst().body().has("recentVersion"));
+        });
+  }
+
+  @Test
+  void onlyATransactionAsksForSeenTokens() {
+    each(
+        (_, gateway, db) -> {
+          gateway.on("get", success("'rows':[],'found':[false],'seen':[]"));
+          db.get("k");
+          assertTrue(gateway.requests("get").getLast().body().has("omitSeen"));
+          db.transact(tx -> tx.get("k"));
+          assertFalse(gateway.requests("get").getLast().body().has("omitSeen"));
+        });
+  }
+
+  @Test
   void onlyAStoredFailureEndsTheDoubt() {
     each(
         (_, gateway, db) -> {

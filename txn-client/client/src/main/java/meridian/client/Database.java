@@ -729,12 +729,15 @@ public final class Database implements AutoCloseable {
 
   /// Equivalent to [#batch], but also returns execution statistics.
   public Result<Boolean> execute(Batch batch) {
+    return execute(batch, within(options.timeout()));
+  }
+
+  Result<Boolean> execute(Batch batch, TxnOptions how) {
     Optional<SingleOperation<Boolean>> single = batch.asSingleWrite();
     if (single.isPresent() && recording.isEmpty()) {
-      return new Runner(driver, memory, within(options.timeout()), recording)
-          .runInSession(single.get(), true);
+      return new Runner(driver, memory, how, recording).runInSession(single.get(), true);
     }
-    return asProgram(batch).orElseGet(() -> this.run(within(options.timeout()), batch::applyTo));
+    return asProgram(batch).orElseGet(() -> this.run(how, batch::applyTo));
   }
 
   /// Runs a batch as a program on the servers, if they support that and it is cheaper. Otherwise

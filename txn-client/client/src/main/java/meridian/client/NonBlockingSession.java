@@ -10,6 +10,7 @@ import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.txn.Attempt;
 import meridian.txn.CallbackResult;
@@ -82,10 +83,24 @@ public final class NonBlockingSession {
     write(attempt -> attempt.delete(key), done);
   }
 
+  /// See [StatelessOperations#writeOnce].
+  public void writeOnce(TxnId txn, Batch write, Consumer<CallbackResult<Timestamp>> done) {
+    write(writingOptions().onceAs(txn), write.asSingleWrite().orElseThrow(), done);
+  }
+
   private void write(Consumer<Attempt> change, Consumer<CallbackResult<Timestamp>> done) {
+    write(writingOptions(), SingleOperation.writing(change), done);
+  }
+
+  private TxnOptions writingOptions() {
+    return database.within(database.options().timeout());
+  }
+
+  private void write(
+      TxnOptions options, SingleOperation<?> change, Consumer<CallbackResult<Timestamp>> done) {
     transact(
-        database.within(database.options().timeout()),
-        SingleOperation.writing(change),
+        options,
+        change,
         result -> done.accept(conclude(result, true, commit -> commit.orElseThrow())));
   }
 

@@ -10,6 +10,8 @@ import meridian.model.ClusterEpoch;
 import meridian.model.Key;
 import meridian.model.LeaseId;
 import meridian.model.Lifetime;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.txn.LeaseOperations;
 import meridian.txn.ParkedTurns;
 import meridian.txn.Session;
@@ -45,6 +47,14 @@ public final class StatelessOperations {
     return ByteBuffer.wrap(
             Sha256.start().digest(tx.id().toString().getBytes(StandardCharsets.UTF_8)))
         .getLong();
+  }
+
+  /// Attempts a single put or deletion [once][meridian.txn.TxnOptions#onceAs], and returns its
+  /// commit timestamp.
+  public Timestamp writeOnce(TxnId txn, Batch write) {
+    return db.execute(write, db.within(db.options().timeout()).onceAs(txn))
+        .commitTimestamp()
+        .orElseThrow();
   }
 
   /// Creates a lease that this connection does not renew.

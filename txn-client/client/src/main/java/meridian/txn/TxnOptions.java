@@ -1,7 +1,9 @@
 package meridian.txn;
 
+import java.util.Optional;
 import meridian.model.Isolation;
 import meridian.model.Limits;
+import meridian.model.TxnId;
 
 /// The time limits, read mode and isolation level of a transaction.
 ///
@@ -15,6 +17,7 @@ import meridian.model.Limits;
 /// @param moment the point in time for snapshot reads
 /// @param hasLifetime whether `timeoutMicros` holds for a transaction of any size. Otherwise one
 ///   that outgrows its buffer may last as long as any
+/// @param id see [#onceAs]
 public record TxnOptions(
     long timeoutMicros,
     long operationMicros,
@@ -22,7 +25,8 @@ public record TxnOptions(
     Reads reads,
     Isolation isolation,
     Moment moment,
-    boolean hasLifetime) {
+    boolean hasLifetime,
+    Optional<TxnId> id) {
   /// The consistency mode of a transaction's reads.
   public enum Reads {
     /// The commit validates the reads.
@@ -65,30 +69,46 @@ public record TxnOptions(
         Reads.VALIDATED,
         Isolation.STRICT_SERIALIZABLE,
         Moment.OF_LATE,
-        false);
+        false,
+        Optional.empty());
   }
 
   /// Returns a copy with the given timeout for each operation.
   public TxnOptions eachWithin(long micros) {
-    return new TxnOptions(timeoutMicros, micros, attemptsMax, reads, isolation, moment, true);
+    return new TxnOptions(timeoutMicros, micros, attemptsMax, reads, isolation, moment, true, id);
   }
 
   /// Returns a copy with the given maximum number of attempts.
   public TxnOptions atMost(int attempts) {
     return new TxnOptions(
-        timeoutMicros, operationMicros, attempts, reads, isolation, moment, hasLifetime);
+        timeoutMicros, operationMicros, attempts, reads, isolation, moment, hasLifetime, id);
+  }
+
+  /// Returns a copy for a single blind write that is attempted once, under a given ID and no other.
+  /// Other clients may send the same write under that ID, so an abort only says that this copy has
+  /// had no effect (rule C41).
+  public TxnOptions onceAs(TxnId txn) {
+    return new TxnOptions(
+        timeoutMicros, operationMicros, 1, reads, isolation, moment, hasLifetime, Optional.of(txn));
   }
 
   /// Returns a copy with the given read mode.
   public TxnOptions reading(Reads other) {
     return new TxnOptions(
-        timeoutMicros, operationMicros, attemptsMax, other, isolation, moment, hasLifetime);
+        timeoutMicros, operationMicros, attemptsMax, other, isolation, moment, hasLifetime, id);
   }
 
   /// Returns a copy that reads a snapshot at the given point in time.
   public TxnOptions readingAsOf(Moment other) {
     return new TxnOptions(
-        timeoutMicros, operationMicros, attemptsMax, Reads.SNAPSHOT, isolation, other, hasLifetime);
+        timeoutMicros,
+        operationMicros,
+        attemptsMax,
+        Reads.SNAPSHOT,
+        isolation,
+        other,
+        hasLifetime,
+        id);
   }
 
   /// Returns a copy with the given isolation level and the matching read mode.
@@ -106,7 +126,8 @@ public record TxnOptions(
         suited,
         level,
         new Moment.Recent(Moment.SETTLED_MICROS, level != Isolation.PARALLEL_SNAPSHOT),
-        hasLifetime);
+        hasLifetime,
+        id);
   }
 
   private static void requireTime(long micros) {

@@ -133,7 +133,7 @@ final class TxnRetryLoop implements OperationHandle {
     session.connect(
         dueMicros(),
         () -> {
-          txn = session.mint();
+          txn = options.id().orElseGet(session::mint);
           attempt();
         },
         () -> finish(aborted(Kind.DEADLINE, "no coordinator could be reached in time")));
@@ -701,6 +701,10 @@ final class TxnRetryLoop implements OperationHandle {
 
     @Override
     public void onSkew() {
+      if (options.id().isPresent()) {
+        end(attempt, aborted(Kind.CLOCK_SKEW, "the coordinator refused the transaction's ID"));
+        return;
+      }
       skews++;
       commitWithFreshId(attempt, writes, error);
     }

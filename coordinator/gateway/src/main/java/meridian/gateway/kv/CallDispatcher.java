@@ -57,12 +57,13 @@ record CallDispatcher(PortLoop loop, CallerConnectionPool callers, Caller caller
   }
 
   private Future<Message> start(Lease lease, Message request, CallMemoryBudget allowance) {
-    if (NonBlockingCallHandler.accepts(request)) {
+    if (NonBlockingCallHandler.accepts(lease.database(), request)) {
       Optional<Database> db =
           service(lease.databaseOn(loop.context()), allowance).sessionWithoutBlocking(request);
       Optional<NonBlockingSession> session = db.flatMap(Database::nonBlocking);
       if (session.isPresent()) {
-        return new NonBlockingCallHandler(loop, db.orElseThrow(), session.get(), allowance)
+        return new NonBlockingCallHandler(
+                loop, db.orElseThrow(), session.get(), caller.claim().user().orElse(""), allowance)
             .start(request);
       }
     }

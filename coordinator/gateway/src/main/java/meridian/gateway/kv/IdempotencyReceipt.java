@@ -229,7 +229,7 @@ record IdempotencyReceipt(
 
   /// Refuses a repeat if a recovery may have separated the receipt from its writes (rule N32). This
   /// must follow the read of the receipt: a later rebuild then invalidates that read (rule N14).
-  private static void requireEpoch(Database db, ClusterEpoch first) {
+  static void requireEpoch(Database db, ClusterEpoch first) {
     ClusterEpoch current = db.epoch();
     if (current.mayHaveLostCommitsOf(first)) {
       throw CallFailure.epochEnded(EpochToken.format(current));

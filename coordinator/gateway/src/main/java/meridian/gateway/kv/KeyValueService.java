@@ -42,8 +42,8 @@ record KeyValueService(Database connection, CallerCredentials claim, CallMemoryB
       case SCAN -> new ScanCallHandler(db, allowance).scan((ScanRequest) request);
       case COUNT -> new CountCallHandler(db).count((CountRequest) request);
       case ESTIMATE -> new CountCallHandler(db).estimate((EstimateRequest) request);
-      case PUT -> writes.write(request, Mutation.put(request));
-      case DELETE -> writes.write(request, Mutation.delete(request));
+      case PUT -> writes.writeKey(request, Mutation.put(request));
+      case DELETE -> writes.writeKey(request, Mutation.delete(request));
       case DELETE_RANGE -> writes.write(request, Mutation.deleteRange(request));
       case ADD -> writes.add((AddRequest) request);
       case COMMIT -> writes.commit((CommitRequest) request);

@@ -4,12 +4,12 @@ import com.google.protobuf.Message;
 import dev.meridian.v1.DeleteRequest;
 import dev.meridian.v1.GetRequest;
 import dev.meridian.v1.PutRequest;
-import dev.meridian.v1.WriteResponse;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.client.Database;
+import meridian.client.MeridianException;
 import meridian.client.NonBlockingSession;
 import meridian.client.ReadOptions;
 import meridian.gateway.http.CallMemoryBudget;
@@ -25,10 +25,14 @@ import meridian.txn.Entry;
 ///
 /// @param session the non-blocking form of `db`
 record NonBlockingCallHandler(
-    PortLoop loop, Database db, NonBlockingSession session, CallMemoryBudget allowance) {
+    PortLoop loop,
+    Database db,
+    NonBlockingSession session,
+    String user,
+    CallMemoryBudget allowance) {
   private static final int KEYS_MAX = 16;
 
-  static boolean accepts(Message request) {
+  static boolean accepts(Database db, Message request) {
     return (request instanceof GetRequest get
             && get.getKeysCount() + get.getBinaryKeysCount() + get.getTupleKeysCount() <= KEYS_MAX
             && get.getPendingCount() == 0
@@ -36,11 +40,11 @@ record NonBlockingCallHandler(
             && !get.getForUpdate()
             && get.getHold().isEmpty())
         || (request instanceof PutRequest put
-            && !put.hasRequestId()
+            && (put.hasRecentVersion() ? DirectWrite.suits(db, put) : !put.hasRequestId())
             && !put.hasFirstEpoch()
             && !put.hasLease())
         || (request instanceof DeleteRequest delete
-            && !delete.hasRequestId()
+            && (delete.hasRecentVersion() ? DirectWrite.suits(db, delete) : !delete.hasRequestId())
             && !delete.hasFirstEpoch());
   }
 
@@ -49,12 +53,16 @@ record NonBlockingCallHandler(
     if (request instanceof GetRequest get) {
       return get(get);
     }
-    if (request instanceof PutRequest) {
+    if (request instanceof PutRequest asked) {
       Mutation.Put put = Mutation.putWithoutLease(request);
-      return write(done -> session.put(put.key(), put.value(), put.ttl(), done));
+      return asked.hasRecentVersion()
+          ? writeOnce(DirectWrite.of(db, user, request, put))
+          : write(done -> session.put(put.key(), put.value(), put.ttl(), done));
     }
-    Mutation.Delete delete = Mutation.delete((DeleteRequest) request);
-    return write(done -> session.delete(delete.key(), done));
+    Mutation.Delete delete = Mutation.delete(request);
+    return ((DeleteRequest) request).hasRecentVersion()
+        ? writeOnce(DirectWrite.of(db, user, request, delete))
+        : write(done -> session.delete(delete.key(), done));
   }
 
   private Future<Message> get(GetRequest request) {
@@ -73,13 +81,16 @@ record NonBlockingCallHandler(
   }
 
   private Future<Message> write(Consumer<Consumer<CallbackResult<Timestamp>>> operation) {
-
-    return loop.fromCallback(operation).map(this::committed);
+    return loop.fromCallback(operation).map(at -> WriteCallResult.ofWrite(at, false).complete(db));
   }
 
-  private Message committed(Timestamp at) {
-    return new WriteCallResult(
-            WriteResponse.getDefaultInstance(), Optional.of(new Version(at, false)), false)
-        .complete(db);
+  private Future<Message> writeOnce(DirectWrite write) {
+    return loop.<Timestamp>fromCallback(done -> session.writeOnce(write.txn(), write.batch(), done))
+        .compose(
+            at -> Future.succeededFuture(write.committed(at)),
+            failure ->
+                failure instanceof MeridianException known
+                    ? loop.onThread(() -> write.recover(known))
+                    : Future.failedFuture(failure));
   }
 }

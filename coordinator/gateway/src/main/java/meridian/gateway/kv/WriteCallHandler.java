@@ -39,6 +39,12 @@ import meridian.txn.ParkedTurns;
 record WriteCallHandler(Database db, String user) {
   private static final int PROGRAM_CHARS_MAX = 4 * Limits.PROGRAM_BYTES_MAX;
 
+  Message writeKey(Message request, Mutation.OfKey mutation) {
+    return DirectWrite.suits(db, request)
+        ? DirectWrite.of(db, user, request, mutation).execute()
+        : write(request, mutation);
+  }
+
   Message write(Message request, Mutation mutation) {
     return apply(request, ConditionalCommit.of(mutation), Optional.empty());
   }

@@ -1,11 +1,13 @@
 package meridian.gateway.kv;
 
 import com.google.protobuf.Message;
+import dev.meridian.v1.WriteResponse;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.PermanentException;
 import meridian.client.Result;
 import meridian.client.Tokens;
+import meridian.model.Timestamp;
 
 /// The result of a write call, before the fields that all such responses share are set.
 ///
@@ -13,6 +15,12 @@ import meridian.client.Tokens;
 record WriteCallResult(Message response, Optional<Version> version, boolean isReplayed) {
   WriteCallResult(Message response, Result<?> result) {
     this(response, Version.of(result), false);
+  }
+
+  /// The result of a put or delete.
+  static WriteCallResult ofWrite(Timestamp at, boolean isReplayed) {
+    return new WriteCallResult(
+        WriteResponse.getDefaultInstance(), Optional.of(new Version(at, false)), isReplayed);
   }
 
   Message complete(Database db) {

@@ -21,7 +21,10 @@ import dev.meridian.v1.WriteResponse;
 import java.util.List;
 import meridian.client.Tokens;
 import meridian.gateway.kv.SimulatedGateway;
+import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.Trace;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Sends the calls of one caller to different gateways (rules X10, X18 and L16).
+/// Sends the calls of one caller to different gateways (rules X10, X18, L16 and C41).
 @Tag("slow")
 class StatelessGatewayTest {
   private final ControlCluster cluster =
@@ -71,6 +74,37 @@ class StatelessGatewayTest {
     assertEquals("LOCK_LOST", one.failure(holder));
     assertFalse(two.lock(refused).getAcquired());
     assertTrue(two.lock(holder.setClaim("new")).getAcquired());
+  }
+
+  @Test
+  void aPutWithoutAReceiptIsAppliedOnceAlthoughItsKeyMoves() {
+    var clock = PutRequest.newBuilder().setKey("c").setValue("");
+    var early = clock.clone().setKey("c/early").setValue("first").setRequestId("early");
+    var late = clock.clone().setKey("c/late").setValue("first").setRequestId("late");
+    WriteResponse recent = one.call(clock, WriteResponse.class);
+    long earlyVersion =
+        one.call(early.setRecentVersion(recent.getVersion()), WriteResponse.class).getVersion();
+
+    Key at = Key.utf8("c");
+    ShardId source = operator.map().shardMap().overlapping(KeyRange.point(at)).getFirst().id();
+    operator.retryUntilDone(
+        "a split",
+        server ->
+            server.changeMap("a test", map -> server.admin().splitPlanner(map).split(source, at)));
+    operator.await("its end", () -> !operator.map().cuts().isChanging());
+    long lateVersion =
+        one.call(late.setRecentVersion(recent.getVersion()), WriteResponse.class).getVersion();
+
+    for (var put : List.of(early, late)) {
+      two.call(clock.clone().setKey(put.getKey()).setValue("later"), WriteResponse.class);
+      for (var copy : List.of(put, put.clone().setFirstEpoch(recent.getEpoch()))) {
+        assertEquals(
+            put.getKey().equals(early.getKey()) ? earlyVersion : lateVersion,
+            two.call(copy, WriteResponse.class).getVersion());
+      }
+      GetResponse read = one.call(GetRequest.newBuilder().addKeys(put.getKey()), GetResponse.class);
+      assertEquals("later", read.getRows(0).getValue());
+    }
   }
 
   @Test
