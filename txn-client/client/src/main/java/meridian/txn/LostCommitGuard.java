@@ -16,6 +16,11 @@ final class LostCommitGuard {
     this.incarnations = incarnations;
   }
 
+  /// The latest epoch that the session has heard of.
+  long epochId() {
+    return epochId;
+  }
+
   /// @param sequence the number of the session's latest transaction
   void observe(ClientMessage.Reply reply, long sequence) {
     long reported =

@@ -702,6 +702,10 @@ public final class Session {
     return requests;
   }
 
+  LostCommitGuard lostCommits() {
+    return lostCommits;
+  }
+
   LostSnapshotGuard lostSnapshots() {
     return lostSnapshots;
   }

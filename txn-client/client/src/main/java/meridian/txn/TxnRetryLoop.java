@@ -57,6 +57,10 @@ final class TxnRetryLoop implements OperationHandle {
   private final TreeSet<RegionId> regions = new TreeSet<>();
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn = new TxnId(Timestamp.ZERO, 0, 0, 0);
+
+  /// The epoch that the session knew when the transaction began.
+  private long firstEpochId;
+
   private int attempts;
   private TxnOptions.Reads reads;
 
@@ -134,6 +138,7 @@ final class TxnRetryLoop implements OperationHandle {
         dueMicros(),
         () -> {
           txn = options.id().orElseGet(session::mint);
+          firstEpochId = session.lostCommits().epochId();
           attempt();
         },
         () -> finish(aborted(Kind.DEADLINE, "no coordinator could be reached in time")));
@@ -557,6 +562,7 @@ final class TxnRetryLoop implements OperationHandle {
     } else if (nowMicros() >= deadlineMicros) {
       end(attempt, aborted(Kind.DEADLINE, "timed out before the commit" + skewNote()));
     } else if (longAttempt.isPresent()
+        && options.id().isEmpty() // another copy may have committed under a given ID (rule C41)
         && txn.begin().isBefore(clock().minusMillis(Limits.TXN_MILLIS_MAX))) {
       // Shards might forget an old ID while its commit is in doubt (rule L2).
       commitWithFreshId(attempt, writes, error);
@@ -634,9 +640,16 @@ final class TxnRetryLoop implements OperationHandle {
                   .<TxnEnd>map(TxnEnd.Failed::new)
                   .orElse(new TxnEnd.Committed(Optional.of(ts)));
             }
+            case Outcome.Aborted _ when mayHideLostCommit() ->
+                new TxnEnd.Unknown(new Outcome.Token(txn, participants, writes.getFirst().key()));
             case Outcome.Aborted(var reason) -> new TxnEnd.Aborted(reason);
             case Outcome.Unknown(var token) -> new TxnEnd.Unknown(token);
           });
+    }
+
+    /// Rule N42 for a given ID. [LostCommitGuard] recognizes only those that the session has made.
+    private boolean mayHideLostCommit() {
+      return options.id().isPresent() && session.lostCommits().epochId() != firstEpochId;
     }
 
     /// Commits again if the lock marks may have exceeded the user's rights, or a limit that only

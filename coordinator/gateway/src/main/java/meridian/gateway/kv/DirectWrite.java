@@ -112,7 +112,10 @@ record DirectWrite(
     };
   }
 
+  /// The cluster's time can step back in a recovery, which must not lengthen the wait by as much.
   private Database untilDeadline() {
-    return db.withTimeout(Duration.ofMillis(Math.max(1, deadline.millis() - db.now().millis())));
+    long leftMillis = deadline.millis() - db.now().millis();
+    return db.withTimeout(
+        Duration.ofMillis(Math.clamp(leftMillis, 1, db.options().timeout().toMillis())));
   }
 }

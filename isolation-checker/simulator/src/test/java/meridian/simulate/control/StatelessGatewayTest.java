@@ -17,7 +17,10 @@ import dev.meridian.v1.PutRequest;
 import dev.meridian.v1.ReleaseRequest;
 import dev.meridian.v1.ScanRequest;
 import dev.meridian.v1.ScanResponse;
+import dev.meridian.v1.StatusRequest;
+import dev.meridian.v1.StatusResponse;
 import dev.meridian.v1.WriteResponse;
+import java.time.Duration;
 import java.util.List;
 import meridian.client.Tokens;
 import meridian.gateway.kv.SimulatedGateway;
@@ -105,6 +108,74 @@ class StatelessGatewayTest {
       GetResponse read = one.call(GetRequest.newBuilder().addKeys(put.getKey()), GetResponse.class);
       assertEquals("later", read.getRows(0).getValue());
     }
+  }
+
+  @Test
+  void aPutWithoutAReceiptIsAppliedOnceAlthoughItsShardIsMerged() {
+    PutRequest.Builder put = overwrittenPut();
+    ShardId source = operator.map().shardMap().owner(Key.utf8(put.getKey())).id();
+    ShardId target = operator.map().shardMap().owner(Key.utf8("z")).id();
+    operator.retryUntilDone(
+        "a merge",
+        server ->
+            server.changeMap(
+                "a test", map -> server.admin().splitPlanner(map).merge(source, target)));
+    operator.await("its end", () -> !operator.map().cuts().isChanging());
+    two.call(put, WriteResponse.class);
+    assertStillOverwritten(put);
+
+    advanceClocks(11 * 60);
+    // The other coordinators have cached the outcome.
+    var third = new ScriptedGateway(cluster, operator, new NodeId(3));
+    assertEquals("UNAVAILABLE", third.failure(put.setTimeout("2s")));
+    assertStillOverwritten(put);
+  }
+
+  @Test
+  void aPutWithoutAReceiptIsNotAppliedAgainOnceItsOutcomeIsForgotten() {
+    PutRequest.Builder put = overwrittenPut().setTimeout("2s");
+    String epoch = one.call(StatusRequest.newBuilder(), StatusResponse.class).getEpoch();
+    advanceClocks(11 * 60);
+
+    assertEquals("UNAVAILABLE", two.failure(put));
+    assertEquals("OUTCOME_UNKNOWN", two.failure(put.setFirstEpoch(epoch)));
+    assertStillOverwritten(put);
+  }
+
+  /// An ordinary transaction with such a timeout would replace an id that is a minute old.
+  @Test
+  void aPutWithoutAReceiptKeepsItsIdDespiteALongTimeout() {
+    PutRequest.Builder put = overwrittenPut();
+    advanceClocks(70);
+    assertStillOverwritten(put); // which also tells the gateway the time
+
+    two.client()
+        .call(
+            operator,
+            db -> SimulatedGateway.call(db.withTimeout(Duration.ofMinutes(5)), put.build()));
+    assertStillOverwritten(put);
+  }
+
+  /// Commits a put without a receipt, overwrites its value, and returns its request.
+  private PutRequest.Builder overwrittenPut() {
+    var later = PutRequest.newBuilder().setKey("c").setValue("later");
+    long recent = one.call(later, WriteResponse.class).getVersion();
+    var put = later.clone().setValue("first").setRequestId("id").setRecentVersion(recent);
+    one.call(put, WriteResponse.class);
+    one.call(later, WriteResponse.class);
+    return put;
+  }
+
+  private void assertStillOverwritten(PutRequest.Builder put) {
+    GetResponse read = two.call(GetRequest.newBuilder().addKeys(put.getKey()), GetResponse.class);
+    assertEquals("later", read.getRows(0).getValue());
+  }
+
+  private void advanceClocks(int seconds) {
+    for (NodeId server : cluster.servers()) {
+      cluster.world().machine(server).clock().step(seconds * SimOperator.SECONDS);
+    }
+    operator.pause(20 * SimOperator.SECONDS); // for a collection
   }
 
   @Test

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.meridian.v1.Failure;
+import dev.meridian.v1.PutRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +28,7 @@ import meridian.control.ClusterRecovery;
 import meridian.directory.Automation;
 import meridian.directory.RebuildHistory;
 import meridian.entry.Configuration;
+import meridian.gateway.kv.SimulatedGateway;
 import meridian.identity.Gatekeeper;
 import meridian.model.ClusterEpoch;
 import meridian.model.ErrorReason;
@@ -40,6 +43,7 @@ import meridian.simulate.kernel.Trace;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.DatabaseId;
+import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -305,6 +309,35 @@ class UnseenHistoryTest {
     operator.await("the outcome", commit::isDone);
 
     assertInstanceOf(UnknownOutcomeException.class, commit.exceptionNow());
+  }
+
+  /// The id is derived from the request (rule C41). After its abort, the gateway would try to write
+  /// with a receipt, and report that attempt's failure.
+  @Test
+  void aGatewayDoesNotReportALostPutAsFailed() {
+    ScriptedClient gateway = clientAheadOfN3();
+    PutRequest put =
+        PutRequest.newBuilder()
+            .setKey("a-half")
+            .setValue("lost")
+            .setRequestId("id")
+            .setRecentVersion(gateway.call(operator, db -> db.put(IN_S1, ONE)).packed())
+            .setTimeout("20s")
+            .build();
+    gateway.dropOutcomes(true);
+    var response = gateway.start(db -> SimulatedGateway.call(db, put));
+    operator.pause(SECONDS);
+    assertEquals(
+        Optional.of(Value.utf8("lost")),
+        new ScriptedClient(cluster, N2).call(operator, db -> db.get(IN_S1)));
+    leaveOnlyN3();
+    recover(N1, N2);
+    gateway.moveTo(N3);
+    gateway.dropOutcomes(false);
+    gateway.dropRequests(request -> request instanceof ClientMessage.Read);
+    operator.await("the response", response::isDone);
+
+    assertEquals("OUTCOME_UNKNOWN", assertInstanceOf(Failure.class, response.join()).getReason());
   }
 
   @Test
