@@ -72,7 +72,7 @@ public final class ControlSimulation {
             hasGroups ? plan.forGroups() : plan,
             printer.map(Trace::to).orElseGet(Trace::silent));
 
-    if (new SeededRandom(seed).split("tiny blocks").percent(50)) {
+    if (!hasGroups && new SeededRandom(seed).split("tiny blocks").percent(50)) {
       cluster.codec().useTinyBlocks();
     }
     leaderless.ifPresent(_ -> cluster.world().observe(new LeaderlessCounts(cluster)));

@@ -290,7 +290,9 @@ public final class Simulation {
     if (options.includes(SimWatcher.WORKLOAD)) {
       cluster.addWatchers(options.workload().equals(SimWatcher.WORKLOAD) ? 2 : 1);
     }
-    if (plan.isSwarm() && chance.split("tiny blocks").percent(50)) {
+    // Writes that are encoded as a block join no group.
+    int tinyBlocksPercent = options.workload().equals(Options.GROUPS) ? 5 : 50;
+    if (plan.isSwarm() && chance.split("tiny blocks").percent(tinyBlocksPercent)) {
       cluster.codec().useTinyBlocks();
     }
     this.world = cluster.world();
