@@ -60,6 +60,7 @@ import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogArchive;
+import meridian.storage.RowSpan;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateExtent;
 import meridian.storage.StateStore;
@@ -113,6 +114,7 @@ public final class LeaderFixture {
   private ShardNode node;
   private final StateStore state = failing(new MemoryDisk(new WireRecordFormat()).openState());
   private boolean areOutcomesDamaged;
+  private final List<Key> damagedKeys = new ArrayList<>();
   private final Settings settings;
   private final FastPathSettings fastPath;
   private long micros = 1;
@@ -155,6 +157,12 @@ public final class LeaderFixture {
             var all = new StateExtent.Outcomes(Optional.empty(), Optional.empty());
             throw new CorruptRecord(SHARD, all, "test");
           }
+          if (method.getName().equals("version")
+              && arguments[1] instanceof Key key
+              && damagedKeys.contains(key)) {
+            var extent = new StateExtent.Versions(RowSpan.of(KeyRange.point(key)));
+            throw new CorruptRecord(SHARD, extent, "test");
+          }
           try {
             return method.invoke(intact, arguments);
           } catch (InvocationTargetException failure) {
@@ -169,6 +177,11 @@ public final class LeaderFixture {
   /// Makes every later lookup of a flushed outcome fail.
   public void damageOutcomes() {
     areOutcomesDamaged = true;
+  }
+
+  /// Makes every later lookup of a key's flushed version fail.
+  public void damageValue(String key) {
+    damagedKeys.add(Key.utf8(key));
   }
 
   /// Restarts the node on the same disk.

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +31,10 @@ import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
+import meridian.model.NodeId;
 import meridian.model.Observed;
+import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
@@ -168,6 +172,97 @@ final class CommitGroupTest {
     fixture.depose();
     fixture.leadAgain();
     assertEquals(List.of(), turn(a, b));
+  }
+
+  /// Returns the same request, as another coordinator sends it later.
+  private PrepareTxn resent(PrepareTxn request) {
+    TxnPart part = request.part();
+    return new PrepareTxn(
+        TxnPart.of(
+            part.txn(),
+            SHARD,
+            fixture.clock(),
+            fixture.clock().plusMillis(10_000),
+            new NodeId(70_001),
+            part.participants(),
+            part.reads(),
+            part.writes()));
+  }
+
+  @Test
+  void aMemberThatAnotherCoordinatorResendsHasOneVoteWhetherOrNotItsGroupSurvives() {
+    PrepareTxn kept = onePhase("a");
+    PrepareTxn lost = onePhase("c");
+    assertEquals(List.of(2), turn(kept, twoPhase("b")));
+    assertEquals(List.of(2), turn(lost, twoPhase("d")));
+    assertEquals(List.of(), turn(resent(kept), resent(lost)));
+
+    long slot = lastEntry().slot();
+    var ballot = new Ballot(2, PEER);
+    var barrier = new Command.Barrier(ballot, Electorate.EMPTY, Optional.empty());
+    fixture.accept(ballot, slot, List.of(new LogEntry(slot, ballot, barrier)));
+    assertEquals(List.of(), fixture.about(lost.part().txn()));
+    fixture.leadAgain();
+    assertEquals(List.of(2), turn(resent(kept), resent(lost), lost, twoPhase("d")));
+    fixture.chooseAll();
+    assertEquals(List.of(), turn(kept, lost));
+    for (PrepareTxn member : List.of(kept, lost)) {
+      assertEquals(1, fixture.about(member.part().txn()).size());
+      assertInstanceOf(Decision.Commit.class, outcome(member));
+    }
+  }
+
+  @Test
+  void aDamagedValueStopsOnlyTheMemberThatReadsIt() {
+    fixture.written("b", "5");
+    fixture.pass(2 * Tuning.DEFAULT.flushMicros());
+    fixture.restart(); // which empties the caches
+    fixture.leadAgain();
+    fixture.chooseAll();
+    fixture.damageValue("b");
+    PrepareTxn reader = doubling("b");
+    assertEquals(List.of(2), turn(onePhase("a"), reader, onePhase("c")));
+    fixture.chooseAll();
+    assertTrue(isVisible("a") && isVisible("c"));
+    assertEquals(List.of(), fixture.about(reader.part().txn()));
+  }
+
+  @Test
+  void aSplitBetweenTwoMembersAwaitsOnlyTheOneWhoseKeyMoves() {
+    PrepareTxn stays = twoPhase("a");
+    PrepareTxn moves = twoPhase("h");
+    assertEquals(List.of(2), turn(stays, moves));
+    KeyRange keys = KeyRange.of(Key.utf8("g"), Key.utf8("m"));
+    fixture.learn(
+        LeaderFixture.LAYOUT
+            .map()
+            .planning(
+                new Migrations.Plan(SHARD, new ShardId(3), keys, LeaderFixture.OTHER_SERVERS)));
+    assertEquals(List.of(), copy());
+    assertEquals(0, fixture.shardState().ownership().migrations().count());
+
+    TxnId txn = moves.part().txn();
+    var commit = new Decided(SHARD, txn, new Decision.Commit(fixture.ts(txn)));
+    PrepareTxn late = onePhase("i");
+    assertEquals(List.of(3), turn(onePhase("b"), commit, late));
+    assertEquals(List.of(Key.utf8("h")), copy());
+    assertEquals(1, fixture.shardState().ownership().migrations().count());
+    assertInstanceOf(Decision.Abort.class, outcome(late));
+    assertTrue(isVisible("b") && fixture.shardState().prepared().containsKey(stays.part().txn()));
+  }
+
+  /// Plays a migration's target for a while, and returns the keys that it receives.
+  private List<Key> copy() {
+    List<Key> keys = new ArrayList<>();
+    for (int step = 0; step < 8; step++) {
+      fixture.pass(60_000);
+      fixture.chooseAll();
+      for (var chunk : fixture.take(ParticipantMessage.CopyKeys.class)) {
+        chunk.piece().rows().forEach(row -> keys.add(row.key()));
+        fixture.from(PEER, new ParticipantMessage.TargetReply(SHARD, chunk.id(), true, PEER));
+      }
+    }
+    return keys;
   }
 
   @Test

@@ -8,6 +8,7 @@ import meridian.model.Outcome;
 final class LostCommitGuard {
   private final LongUnaryOperator incarnations;
   private long epochId;
+  private long epochChanges;
 
   /// The last transaction that began before the session heard of that epoch.
   private long doubtedThrough;
@@ -16,9 +17,10 @@ final class LostCommitGuard {
     this.incarnations = incarnations;
   }
 
-  /// The latest epoch that the session has heard of.
-  long epochId() {
-    return epochId;
+  /// How often the session has heard of another epoch than the last. Comparing epochs would miss a
+  /// detour through servers that a recovery has left out.
+  long epochChanges() {
+    return epochChanges;
   }
 
   /// @param sequence the number of the session's latest transaction
@@ -31,6 +33,7 @@ final class LostCommitGuard {
         };
     if (reported != 0 && reported != epochId) {
       epochId = reported;
+      epochChanges++;
       doubtedThrough = sequence;
     }
   }

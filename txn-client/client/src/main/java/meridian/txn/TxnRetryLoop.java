@@ -58,8 +58,8 @@ final class TxnRetryLoop implements OperationHandle {
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn = new TxnId(Timestamp.ZERO, 0, 0, 0);
 
-  /// The epoch that the session knew when the transaction began.
-  private long firstEpochId;
+  /// [LostCommitGuard#epochChanges] when the transaction began.
+  private long epochChanges;
 
   private int attempts;
   private TxnOptions.Reads reads;
@@ -138,7 +138,7 @@ final class TxnRetryLoop implements OperationHandle {
         dueMicros(),
         () -> {
           txn = options.id().orElseGet(session::mint);
-          firstEpochId = session.lostCommits().epochId();
+          epochChanges = session.lostCommits().epochChanges();
           attempt();
         },
         () -> finish(aborted(Kind.DEADLINE, "no coordinator could be reached in time")));
@@ -649,7 +649,7 @@ final class TxnRetryLoop implements OperationHandle {
 
     /// Rule N42 for a given ID. [LostCommitGuard] recognizes only those that the session has made.
     private boolean mayHideLostCommit() {
-      return options.id().isPresent() && session.lostCommits().epochId() != firstEpochId;
+      return options.id().isPresent() && session.lostCommits().epochChanges() != epochChanges;
     }
 
     /// Commits again if the lock marks may have exceeded the user's rights, or a limit that only

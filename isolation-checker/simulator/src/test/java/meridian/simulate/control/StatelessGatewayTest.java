@@ -2,6 +2,7 @@ package meridian.simulate.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.meridian.v1.CommitRequest;
@@ -153,6 +154,35 @@ class StatelessGatewayTest {
         .call(
             operator,
             db -> SimulatedGateway.call(db.withTimeout(Duration.ofMinutes(5)), put.build()));
+    assertStillOverwritten(put);
+  }
+
+  /// The coordinator refuses the gateway's own resend, since the id precedes the split.
+  @Test
+  void aPutWithoutAReceiptFindsItsOutcomeAfterASplitAndARestart() {
+    var later = PutRequest.newBuilder().setKey("c").setValue("later");
+    long recent = two.call(later, WriteResponse.class).getVersion();
+    var put = later.clone().setValue("first").setRequestId("id").setRecentVersion(recent);
+    one.client().dropOutcomes(true);
+    var response =
+        one.client()
+            .start(db -> SimulatedGateway.call(db.withTimeout(Duration.ofMinutes(1)), put.build()));
+    operator.pause(SimOperator.SECONDS);
+    long overwritten = two.call(later, WriteResponse.class).getVersion();
+
+    Key at = Key.utf8("c");
+    ShardId source = operator.map().shardMap().owner(at).id();
+    operator.retryUntilDone(
+        "a split",
+        server ->
+            server.changeMap("a test", map -> server.admin().splitPlanner(map).split(source, at)));
+    operator.await("its end", () -> !operator.map().cuts().isChanging());
+    operator.restart(List.copyOf(cluster.servers()));
+    one.client().moveTo(new NodeId(3));
+    one.client().dropOutcomes(false);
+    operator.await("the response", response::isDone);
+
+    assertTrue(assertInstanceOf(WriteResponse.class, response.join()).getVersion() < overwritten);
     assertStillOverwritten(put);
   }
 
