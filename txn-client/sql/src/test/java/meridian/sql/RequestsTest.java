@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.StringReader;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,6 +54,15 @@ class RequestsTest {
     assertEquals(requests, local.requests(), String.join("; ", statements));
   }
 
+  /// Creates a table that no other refers to.
+  private void createD() throws SQLException {
+    each(
+        c,
+        "create table d(id int primary key, n int)",
+        "insert into d select x, x from generate_series(1, 100) x",
+        "explain select * from d");
+  }
+
   @Test
   void aStatementAsksOnceWhateverItsRows() throws SQLException {
     costs("1 read, 0 commit", "select * from a where id = 7");
@@ -65,6 +76,53 @@ class RequestsTest {
             .mapToObj("(%1$d, %1$d, %1$d)"::formatted)
             .collect(Collectors.joining(", "));
     costs("1 read, 1 commit", "insert into c values " + fifty);
+  }
+
+  @Test
+  void aQueryThatAnIndexCoversNeedsNoCommit() throws SQLException {
+    costs("1 read, 0 commit", "select id from a where name = 'name 7'");
+    costs("1 read, 0 commit", "select id, n from b where n between 7 and 9");
+    costs("1 read, 0 commit", "select max(n) from b where n < 50");
+    assertTrue(rows(c, "explain select id from b where n = 7").endsWith("without a commit"));
+  }
+
+  @Test
+  void aPreparedChangeByKeyReadsOnceAndCommitsOnce() throws SQLException {
+    createD();
+    for (String change :
+        List.of(
+            "insert into a(n, id) values (?, ? + 1000)",
+            "update a set n = ? where id = ?",
+            "update b set n = n + ? where id = ?",
+            "delete from d where id = ? + ?")) {
+      try (PreparedStatement statement = c.prepareStatement(change)) {
+        // The driver prepares a statement at the server on its fifth run.
+        for (int id = 1; id <= 7; id++) {
+          statement.setInt(1, 50);
+          statement.setInt(2, id);
+          local.resetRequests();
+          assertEquals(1, statement.executeUpdate(), change);
+        }
+        assertEquals("1 read, 1 commit", local.requests(), change);
+      }
+    }
+  }
+
+  @Test
+  void pgbenchsBlockReadsOnceForEachStatement() throws SQLException {
+    createD();
+    each(c, "create table history(account int, delta int)");
+    String[] block = {
+      "begin",
+      "update a set n = n + 5 where id = 1",
+      "select n from a where id = 1",
+      "update b set n = n + 5 where id = 1",
+      "update d set n = n + 5 where id = 1",
+      "insert into history values (1, 5)",
+      "commit"
+    };
+    each(c, block); // The session learns that its blocks do better without a snapshot.
+    costs("5 read, 1 commit", block);
   }
 
   @Test

@@ -11,6 +11,7 @@ import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.bind.Variables;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.catalog.Catalog;
+import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.change.CommandOperator;
 import meridian.sql.engine.change.KeyedWrite;
 import meridian.sql.engine.change.Series;
@@ -91,10 +92,7 @@ public final class PreparedQuery {
     this.callsVolatileRoutine =
         !plan.allChanges().isEmpty() && dependencies.callsVolatileRoutine(context);
     this.isOneRequest =
-        !readsCatalog
-            && scans.size() <= 1
-            && scans.stream()
-                .allMatch(scan -> scan.access().index().equals(scan.table().indexes().getFirst()));
+        !readsCatalog && scans.size() <= 1 && scans.stream().allMatch(PreparedQuery::readsOneIndex);
     var order = new RowOrder(plan, planned, context);
     order.requireKnownOrderOfDraws(bound.command());
     this.isPaced = callsVolatileRoutine || order.isObservable();
@@ -111,6 +109,13 @@ public final class PreparedQuery {
             && plan.main() instanceof Command.Write(var change, _)
             && !order.mayFireTriggers(change)
             && (isPlainInsert() || (scans.size() == 1 && KeyedWrite.is(change)));
+  }
+
+  /// Whether a scan needs no second round, for the rows that the entries of its index point to.
+  private static boolean readsOneIndex(Relation.Scan scan) {
+    Table.Index index = scan.access().index();
+    return index.equals(scan.table().indexes().getFirst())
+        || scan.table().isCoveredBy(index, scan.positions());
   }
 
   /// @param parameterTypes the types that the client declares; `unknown` leaves one open
