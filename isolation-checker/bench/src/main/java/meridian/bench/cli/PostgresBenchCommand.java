@@ -1,8 +1,11 @@
 package meridian.bench.cli;
 
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import meridian.bench.BenchmarkException;
 import meridian.bench.ClusterVariant;
 import meridian.bench.cluster.ServerProcesses;
@@ -35,6 +38,20 @@ final class PostgresBenchCommand extends ComparisonCommand {
   private int scale = 32;
 
   @Option(
+      names = "--report-scale",
+      paramLabel = "SCALE",
+      description = "The scale of the reports, in 1,500,000 orders (default: 0.1)")
+  private double reportScale = 0.1;
+
+  @Option(
+      names = "--only",
+      paramLabel = "PART",
+      split = ",",
+      defaultValue = "grpc,pgbench,reports",
+      description = "Run only some of grpc, pgbench and reports")
+  private List<String> only = List.of();
+
+  @Option(
       names = "--clients",
       paramLabel = "N",
       split = ",",
@@ -51,6 +68,15 @@ final class PostgresBenchCommand extends ComparisonCommand {
   @Override
   Measurements prepare(Path data) throws BenchmarkException {
     require(scale >= 1 && scale <= SCALE_MAX, "--scale must be 1 to " + SCALE_MAX);
+    require(reportScale >= 0.001 && reportScale <= 100, "--report-scale must be 0.001 to 100");
+    Set<GatewayBench.Part> parts = EnumSet.allOf(GatewayBench.Part.class);
+    parts.removeIf(part -> !only.contains(part.name().toLowerCase(Locale.ROOT)));
+    require(
+        !parts.isEmpty() && parts.size() == Set.copyOf(only).size(),
+        "--only must be some of grpc, pgbench, reports");
+    require(
+        peer.isEmpty() || parts.contains(GatewayBench.Part.PGBENCH),
+        "--peer requires pgbench in --only");
     require(
         clients.stream().allMatch(count -> count >= 1 && count <= CLIENTS_MAX),
         "--clients must be 1 to " + CLIENTS_MAX);
@@ -60,7 +86,7 @@ final class PostgresBenchCommand extends ComparisonCommand {
         "--peer must be the directory of a Meridian release");
     Path programs = PostgresCluster.programs(postgresBin);
     return (servers, results, progress) -> {
-      var bench = new GatewayBench(servers, programs, scale, results, progress);
+      var bench = new GatewayBench(servers, programs, parts, scale, reportScale, results, progress);
       if (!(store.orElse(null) instanceof PeerStore.Release release)) {
         bench.run(clients, data, Optional.empty());
         return;

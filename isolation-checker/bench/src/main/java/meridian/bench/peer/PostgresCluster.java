@@ -27,6 +27,7 @@ public final class PostgresCluster implements AutoCloseable {
 
   private final Path programs;
   private final Path folder;
+  private final String password = UUID.randomUUID().toString();
   private final List<Integer> ports = FreePorts.take(SERVERS);
   private final List<ChildProcess> servers = new ArrayList<>();
 
@@ -60,7 +61,6 @@ public final class PostgresCluster implements AutoCloseable {
   }
 
   public void start() throws BenchmarkException, IOException, InterruptedException {
-    String password = UUID.randomUUID().toString();
     restrict(folder);
     restrict(Files.writeString(folder.resolve("password"), password));
     restrict(Files.writeString(folder.resolve("pgpass"), "*:*:*:*:" + password));
@@ -98,6 +98,12 @@ public final class PostgresCluster implements AutoCloseable {
   public String address() {
     return "host=127.0.0.1 port=%d user=bench dbname=postgres passfile='%s'"
         .formatted(ports.getFirst(), folder.resolve("pgpass"));
+  }
+
+  /// The primary's JDBC URL, which contains the password.
+  public String url() {
+    return "jdbc:postgresql://127.0.0.1:%d/postgres?user=bench&password=%s"
+        .formatted(ports.getFirst(), password);
   }
 
   private void startServer(int index) throws BenchmarkException, IOException, InterruptedException {

@@ -1,6 +1,7 @@
 package meridian.bench.suite;
 
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,10 +35,13 @@ import meridian.server.GatewaySupervisor;
 ///
 /// @param programs the directory of PostgreSQL's programs
 /// @param scale pgbench's scale factor
+/// @param reportScale the scale factor of the reports
 public record GatewayBench(
     ServerProcesses servers,
     Path programs,
+    Set<Part> parts,
     int scale,
+    double reportScale,
     AlternatingComparison results,
     Progress progress) {
   private static final Records RECORDS = new Records(10_000, 100);
@@ -44,39 +49,86 @@ public record GatewayBench(
   private static final int IDLE_CONNECTIONS = 100;
   private static final Pattern TPS = Pattern.compile("tps = ([0-9.]+)");
 
+  /// The comparisons, in the order in which they run.
+  public enum Part {
+    GRPC,
+    PGBENCH,
+    REPORTS
+  }
+
   /// A cluster of another release, and the libraries with its JDBC driver.
   public record Peer(ServerProcesses servers, ClassLoader libraries) {}
 
-  private record Gateway(ChildProcess process, String address, int httpPort) {}
+  private record Gateway(ChildProcess process, int port, int httpPort) {
+    String address() {
+      return "host=127.0.0.1 user=bench dbname=meridian port=" + port;
+    }
+
+    String url() {
+      return "jdbc:postgresql://127.0.0.1:" + port + "/meridian?user=bench";
+    }
+  }
 
   /// @param clients the numbers of pgbench clients to measure
   /// @param data the parent of PostgreSQL's directory
   public void run(List<Integer> clients, Path data, Optional<Peer> peer)
       throws BenchmarkException, IOException, InterruptedException {
     Gateway gateway = startGateway(servers);
-    compareGrpc(gateway.httpPort());
+    if (parts.contains(Part.GRPC)) {
+      compareGrpc(gateway.httpPort());
+    }
+    if (parts.equals(Set.of(Part.GRPC))) {
+      return;
+    }
     try (var postgres = new PostgresCluster(programs, data)) {
       progress.startPhase("starting PostgreSQL");
       postgres.start();
-      load("postgres", postgres.address(), "dtgvp");
-      load("gateway", gateway.address(), "dtpg");
-      Map<String, Client> sides = new LinkedHashMap<>();
-      sides.put("gateway", overSocket(gateway.address()));
-      sides.put("jdbc", overJdbc(servers, getClass().getClassLoader()));
-      sides.put("postgres", overSocket(postgres.address()));
-      if (peer.isPresent()) {
-        String address = startGateway(peer.get().servers()).address();
-        load("peerGateway", address + loadOptions(address), "dtpg");
-        sides.put("peerGateway", overSocket(address));
-        sides.put("peerJdbc", overJdbc(peer.get().servers(), peer.get().libraries()));
+      if (parts.contains(Part.PGBENCH)) {
+        comparePgbench(gateway, postgres, clients, peer);
+        idleMemory(gateway.process(), gateway.address());
       }
-      for (Script script : List.of(Script.SELECT, Script.TPCB)) {
-        for (int count : clients) {
-          compare(script, count, sides);
-        }
+      if (parts.contains(Part.REPORTS)) {
+        compareReports(gateway, postgres);
       }
     }
-    idleMemory(gateway.process(), gateway.address());
+  }
+
+  private void comparePgbench(
+      Gateway gateway, PostgresCluster postgres, List<Integer> clients, Optional<Peer> peer)
+      throws BenchmarkException, IOException, InterruptedException {
+    load("loadSeconds.postgres", initialize("dtgvp"), postgres.address());
+    load("loadSeconds.gateway", initialize("dtpg"), gateway.address());
+    Map<String, Client> sides = new LinkedHashMap<>();
+    sides.put("gateway", overSocket(gateway.address()));
+    sides.put("jdbc", overJdbc(servers, getClass().getClassLoader()));
+    sides.put("postgres", overSocket(postgres.address()));
+    if (peer.isPresent()) {
+      String address = startGateway(peer.get().servers()).address();
+      load("loadSeconds.peerGateway", initialize("dtpg"), address + loadOptions(address));
+      sides.put("peerGateway", overSocket(address));
+      sides.put("peerJdbc", overJdbc(peer.get().servers(), peer.get().libraries()));
+    }
+    for (Script script : List.of(Script.SELECT, Script.TPCB)) {
+      for (int count : clients) {
+        compare(script, count, sides);
+      }
+    }
+  }
+
+  private void compareReports(Gateway gateway, PostgresCluster postgres)
+      throws BenchmarkException, IOException, InterruptedException {
+    progress.startPhase("generating the rows of the reports");
+    var reports = new ReportBench(reportScale, results);
+    Path script = servers.folder().resolve("reports.sql");
+    try (Writer out = Files.newBufferedWriter(script)) {
+      reports.writeLoad(out);
+    }
+    String psql = programs.resolve("psql").toString();
+    List<String> load = List.of(psql, "-Xq", "-vON_ERROR_STOP=1", "-f" + script);
+    load("reportLoadSeconds.postgres", load, postgres.address());
+    load("reportLoadSeconds.gateway", load, gateway.address());
+    progress.startPhase("comparing the results of the reports");
+    reports.run(gateway.url(), postgres.url());
   }
 
   private Gateway startGateway(ServerProcesses cluster)
@@ -89,10 +141,7 @@ public record GatewayBench(
             "gateway",
             "--postgres=127.0.0.1:" + ports.getFirst(),
             "--http=127.0.0.1:" + ports.getLast());
-    return new Gateway(
-        process,
-        "host=127.0.0.1 user=bench dbname=meridian port=" + ports.getFirst(),
-        ports.getLast());
+    return new Gateway(process, ports.getFirst(), ports.getLast());
   }
 
   /// Measures the transactions per second through one interface.
@@ -155,12 +204,17 @@ public record GatewayBench(
     return settings.contains("meridian.copy") ? " options='-c meridian.copy=pieces'" : "";
   }
 
-  private void load(String name, String address, String steps)
-      throws BenchmarkException, IOException, InterruptedException {
-    progress.startPhase("%s: loading scale %d".formatted(name, scale));
+  private List<String> initialize(String steps) {
+    return pgbench("-i", "-I" + steps, "-s" + scale);
+  }
+
+  private void load(String figure, List<String> command, String address)
+      throws IOException, InterruptedException {
+    progress.startPhase(figure + ": loading");
     long start = System.nanoTime();
-    ChildProcess.run(pgbench("-i", "-I" + steps, "-s" + scale, address), servers.folder());
-    results.put("loadSeconds." + name, (System.nanoTime() - start) / 1e9);
+    ChildProcess.run(
+        Stream.concat(command.stream(), Stream.of(address)).toList(), servers.folder());
+    results.put(figure, (System.nanoTime() - start) / 1e9);
   }
 
   private double perSecond(String address, String script, int clients, Duration time)

@@ -38,6 +38,9 @@ class SuiteOptionsTest {
     assertRefused("etcd --tool /", "--tool must be the executable");
     assertRefused("kubernetes --apiserver /", "--apiserver must be the executable");
     assertRefused("kubernetes --apiserver / --page 0", "must be positive");
+    assertRefused("postgres --report-scale 0", "--report-scale must be 0.001 to 100");
+    assertRefused("postgres --only reports,etcd", "--only must be some of grpc, pgbench, reports");
+    assertRefused("postgres --only reports --peer /", "--peer requires pgbench");
     assertRefused("--warehouses 2", "--warehouses requires");
   }
 
