@@ -301,7 +301,9 @@ SECTIONS = {
     "overload": Section(4, comparison("overload --warm-up 60"), overload),
     "gateway": Section(8, comparison("gateway --peer etcd --warm-up 40 --seconds 5"), gateway),
     "watches": Section(5, comparison("watch --peer etcd --warm-up 15 --seconds 3"), watches),
-    "sql": Section(9, comparison("postgres --only grpc,pgbench --scale 10 --clients 1,32 --warm-up 15 --seconds 3"), sql),
+    "sql": Section(
+        9, comparison("postgres --only grpc,pgbench --scale 10 --clients 1,32 --warm-up 15 --seconds 3"), sql
+    ),
     "wide-area": Section(
         3, [Step("simulate --latency", Output.JSON), Step("simulate --latency", Output.CHART, "latency.svg")], wide_area
     ),
