@@ -149,6 +149,10 @@ class MeridianExtensionIT {
 
     @Test
     void deletion(Database db) {
+      deleteUnrecorded(db);
+    }
+
+    private static void deleteUnrecorded(Database db) {
       db.put(KEY, Value.utf8("1"));
       db.transact(
           tx -> {
@@ -159,7 +163,7 @@ class MeridianExtensionIT {
 
     @Test
     void deletionAndLie(Database db) {
-      deletion(db);
+      deleteUnrecorded(db);
       Key key = Key.utf8("culprit");
       db.put(key, Value.utf8("1"));
       db.transact(
